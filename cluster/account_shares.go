@@ -8,49 +8,50 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// No consumer can free the space of definitions, or that of fan-outs which wait for their own
-// account's quota. If one account could fill a node with either, it would stop the sends of all. So
-// an account that holds much of them is throttled early, and alone.
+// Consumers cannot free the space taken by definitions, or by fan-outs that wait for their own account's quota. An
+// account that filled a node with either would block the sends of all accounts, so an account that holds a large share
+// is throttled first, without affecting the others.
 //
-// The ledgers are replicated, so the node that gets a request decides, against its own limits.
+// Usage is replicated, so the node that gets a request decides, against its own limits.
 
 const (
-	// Definitions may take definitionsPercent of what a node's own needs leave of a resource. Those
-	// are mostly the log and the metric history, and count as half of the resource at most.
+	// Definitions may take definitionsPercent of the memory or disk that remains after the node's own needs. The node
+	// needs ownMemory and ownDisk, mostly for the log and the metric history, but at most half of each is counted.
 	definitionsPercent = 75
 	ownMemory, ownDisk = 32 << 20, 128 << 20
-	// Unfinished fan-outs may take this part of the memory.
+	// Unfinished fan-outs may take 1/unfinishedShare of the memory.
 	unfinishedShare = 4
-	// Neither limit applies to an account that takes less than this part of the resource.
+	// An account that takes less than 1/accountShare of a resource is exempt from both limits.
 	accountShare = 64
 )
 
 // resource is the memory or the disk of a node. Its sizes are in bytes.
 type resource struct {
-	name       string // a reason for backpressure
+	name       string // HeldForMemory or HeldForDisk
 	limit, own int64
-	held       func(usage.Amount) int64 // returns how much of it an amount takes
+	held       func(usage.Amount) int64 // returns how many bytes of this resource an amount takes
 }
 
 func (n *Node) memoryResource() resource {
 	return resource{HeldForMemory, n.config.Memory, ownMemory, func(a usage.Amount) int64 { return int64(a.Memory) }}
 }
 
-// diskResource is what the node has stored, and could still store above its reserve.
+// diskResource returns the disk. Its limit is the bytes already stored plus the free space above the reserve.
 func (n *Node) diskResource(totals usage.Totals) resource {
 	r := n.gauges.read()
 	disk := resource{HeldForDisk, r.stored + r.free - n.config.DiskReserve, ownDisk, func(a usage.Amount) int64 { return int64(a.BodyBytes) }}
 	if n.config.FreeDisk == nil {
 		disk.limit = 0 // the node has no disk
 	}
-	// Definitions from before state version 6 do not know their sizes. If nothing else has bodies, the files tell.
+	// Definitions from before state version 6 have no recorded size. If only definitions have bodies, estimate their
+	// sizes from the body files on disk.
 	if all := totals[usage.Definitions]; r.lowDisk && all.Bodies > 0 && all.Bodies == totals.Sum().Bodies && int64(all.BodyBytes) < r.bodies/2 {
 		disk.held = func(a usage.Amount) int64 { return r.bodies / int64(all.Bodies) * int64(a.Bodies) }
 	}
 	return disk
 }
 
-// threshold is how much all accounts may hold of a class before the large ones are throttled.
+// threshold returns the total usage of a class, over all accounts, at which large accounts are throttled.
 func (r resource) threshold(class usage.Class) int64 {
 	if class == usage.Unfinished {
 		return r.limit / unfinishedShare
@@ -64,8 +65,8 @@ func (r resource) isFullOf(class usage.Class, totals usage.Totals) bool {
 
 func (r resource) share() int64 { return r.limit / accountShare }
 
-// checkShare returns an error if a command must be throttled for what its own account holds. The
-// error matches ErrOverloaded, and has a usage.ShareError.
+// checkShare returns an error if c must be throttled because its account holds too much memory or disk. The error
+// matches ErrOverloaded and wraps a usage.ShareError.
 func (n *Node) checkShare(c raftfsm.Command) error {
 	info := n.machine.Describe(c)
 	account, class := info.Defines, usage.Definitions
@@ -93,7 +94,7 @@ func (n *Node) checkShare(c raftfsm.Command) error {
 	return check(n.diskResource(totals))
 }
 
-// growsWith reports whether a command takes more of the resource. Only an update can take no more.
+// growsWith reports whether c increases the use of r. Any command other than an update is assumed to.
 func (r resource) growsWith(v raftfsm.View, c raftfsm.Command) bool {
 	for updater := range fsm.Implementing[fsm.Updater](v.States()) {
 		if growth, isUpdate := updater.Growth(c); isUpdate {
@@ -118,7 +119,7 @@ func (n *Node) LargeAccounts() (holders []usage.Holder) {
 	return holders
 }
 
-// holders returns each account that holds more of a class than its share.
+// holders returns each account whose usage of a class exceeds its share of r.
 func (r resource) holders(v raftfsm.View, class usage.Class, totals usage.Totals) (holders []usage.Holder) {
 	places := map[string]int{}
 	for item := range v.Usage() {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// target is where a member is called.
+// target returns the peer address at which to call the named member.
 func (m *members) target(name string) (peer.Target, error) {
 	if name == m.self.Name {
 		return m.self, nil
@@ -22,7 +22,7 @@ func (m *members) target(name string) (peer.Target, error) {
 	return m.locate(s), nil
 }
 
-// others are the other members, voters or not, where they are called; by name.
+// others returns the peer addresses of all other members, including non-voters, sorted by name.
 func (m *members) others() (targets []peer.Target) {
 	for _, s := range m.roster().without(m.self.Name) {
 		targets = append(targets, m.locate(s))
@@ -30,7 +30,8 @@ func (m *members) others() (targets []peer.Target) {
 	return targets
 }
 
-// locate is where a member has answered last. Before it has, --cluster is asked first.
+// locate returns the address at which a member last responded, or else its address in --cluster or Raft's
+// configuration.
 func (m *members) locate(s seat) peer.Target {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -38,8 +39,8 @@ func (m *members) locate(s seat) peer.Target {
 	return peer.Target{Name: s.Name, Address: cmp.Or(m.found[s.Name], told.Address, s.Address)}
 }
 
-// elsewhere is where to look for a member that does not answer at tried. No address is trusted:
-// whoever answers there proves its name, its cluster and its raft id.
+// elsewhere returns other addresses to try for a member that does not respond at tried. A wrong address is harmless,
+// because the node that responds must prove its name, cluster ID and Raft ID.
 func (m *members) elsewhere(tried peer.Target) (targets []peer.Target) {
 	s, _ := m.roster().named(tried.Name)
 	told, _ := m.told.named(tried.Name)
@@ -53,14 +54,14 @@ func (m *members) elsewhere(tried peer.Target) (targets []peer.Target) {
 	return targets
 }
 
-// foundAt notes where a member has answered.
+// foundAt records the address at which a member responded.
 func (m *members) foundAt(t peer.Target) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.found[t.Name] = t.Address
 }
 
-// suggest notes where a member is by the word of an operator, or by its own as the leader.
+// suggest records another address to try for a member, given by an operator or by that member as the leader.
 func (m *members) suggest(t peer.Target) {
 	if _, ok := m.roster().named(t.Name); !ok {
 		return
@@ -70,7 +71,7 @@ func (m *members) suggest(t peer.Target) {
 	m.suggested[t.Name] = t.Address
 }
 
-// addressBook has raft dial members where the pings find them.
+// addressBook makes Raft dial each member at the address where it last responded to a ping.
 type addressBook struct{ members *members }
 
 // ServerAddr implements raft.ServerAddressProvider.

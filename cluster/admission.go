@@ -8,29 +8,28 @@ import (
 )
 
 const (
-	// maxHeld is how many bytes of growing commands may be between admission
-	// and their answer.
+	// maxHeld limits the total bytes of state-growing commands that are admitted but not yet completed.
 	maxHeld = 16 << 20
 
-	// maxPendingBodies is how many bytes of bodies may be in no snapshot yet.
+	// maxPendingBodies limits the bytes of message bodies that are not yet saved in a snapshot.
 	maxPendingBodies = 192 << 20
 
-	// commandOverhead is counted for a command beside its bodies.
+	// commandOverhead is the number of bytes that admission adds to the encoded size of each command.
 	commandOverhead = 256
 )
 
-// shortage is what the cluster lacks, as the gauges last saw it.
+// shortage describes which resources the cluster lacks, as of the latest gauge reading.
 type shortage struct {
-	disk, memory bool // for new work
-	// acceptedPending is how many bytes of bodies may await a snapshot before accepted work waits too.
-	// They grow too fast to be compared only at each look of the gauges.
+	disk, memory bool // new work must wait for disk space, or for memory
+	// acceptedPending is the size of unsaved bodies, in bytes, at which already accepted work must wait too. It is a
+	// threshold rather than a flag because bodies grow too fast to be checked only at each gauge reading.
 	acceptedPending int64
 }
 
-// admission decides, before the log, when a growing command may go on. New work waits first come,
-// first served. Accepted work does not wait behind it, because it can free what new work waits for.
+// admission applies backpressure to state-growing commands before they are proposed. New work waits in FIFO order.
+// Already accepted work, such as a fan-out, bypasses that queue, because it can free what new work is waiting for.
 type admission struct {
-	pending func() int64 // bytes of bodies in no snapshot
+	pending func() int64 // returns the bytes of bodies not yet in a snapshot
 
 	mu      sync.Mutex
 	held    int64
@@ -40,15 +39,14 @@ type admission struct {
 	refused uint64
 }
 
-// hold is a growing command that stands in line.
+// hold is a state-growing command that is waiting for admission.
 type hold struct {
 	size    int64
 	decided chan struct{} // closed when admitted, or when admission is closed
 }
 
-// admit returns when a command of that size may go on; release gives the bytes
-// back. The error is ErrOverloaded when ctx is done or expired fires before, and
-// ErrNoLeader when the node closes.
+// admit blocks until a command of size bytes may be proposed; release returns the bytes afterward. The error is
+// ErrOverloaded if ctx ends or expired fires first, and ErrNoLeader if the node is closing.
 func (a *admission) admit(ctx context.Context, expired <-chan time.Time, size int64) error {
 	a.mu.Lock()
 	if a.closed {
@@ -72,15 +70,15 @@ func (a *admission) admit(ctx context.Context, expired <-chan time.Time, size in
 	return a.decide(place)
 }
 
-// holdsAccepted reports whether accepted work must wait.
+// holdsAccepted reports whether backpressure applies even to already accepted work, such as a fan-out.
 func (a *admission) holdsAccepted() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.pending() >= a.short.acceptedPending
 }
 
-// admitAccepted is admit for accepted work. It holds no bytes, because each of the leader's workers
-// proposes one command at a time.
+// admitAccepted is like admit, for already accepted work. It reserves no bytes, because each of the leader's workers
+// proposes only one command at a time.
 func (a *admission) admitAccepted(ctx context.Context, expired <-chan time.Time) error {
 	for a.holdsAccepted() {
 		select {
@@ -102,7 +100,7 @@ func (a *admission) reject() error {
 	return ErrOverloaded
 }
 
-// decide is the end of the wait of the command at place.
+// decide ends the wait of the command queued at place. It returns nil if the command was admitted.
 func (a *admission) decide(place *list.Element) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -116,11 +114,11 @@ func (a *admission) decide(place *list.Element) error {
 	}
 	a.waiting.Remove(place)
 	a.refused++
-	a.letIn() // a smaller one behind it may fit
+	a.letIn() // a smaller command behind this one may fit
 	return ErrOverloaded
 }
 
-// release gives back the bytes of commands that were answered.
+// release returns the bytes that admit reserved for commands that have completed.
 func (a *admission) release(size int64) {
 	if size == 0 {
 		return
@@ -131,8 +129,8 @@ func (a *admission) release(size int64) {
 	a.letIn()
 }
 
-// observe tells what the node is short of. It is called at least once a second,
-// so it also notices a snapshot that made pending smaller.
+// observe records the current shortage and admits waiting commands. It is called at least once a second, so it also
+// notices when a snapshot has reduced the unsaved bodies.
 func (a *admission) observe(short shortage) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -140,7 +138,7 @@ func (a *admission) observe(short shortage) {
 	a.letIn()
 }
 
-// close refuses whoever waits and whoever comes.
+// close rejects all waiting and future commands.
 func (a *admission) close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -151,7 +149,7 @@ func (a *admission) close() {
 	a.waiting.Init()
 }
 
-// letIn admits from the head of the line as long as it fits. The caller holds mu.
+// letIn admits waiting commands in FIFO order until one does not fit. The caller holds mu.
 func (a *admission) letIn() {
 	for e := a.waiting.Front(); e != nil; e = a.waiting.Front() {
 		h := e.Value.(*hold)
@@ -164,26 +162,26 @@ func (a *admission) letIn() {
 	}
 }
 
-// fits reports whether a command of that size may go on now. One that is larger
-// than the limit goes alone. The caller holds mu.
+// fits reports whether a command of size bytes may be admitted now. A command larger than maxHeld is admitted when no
+// other is in flight. The caller holds mu.
 func (a *admission) fits(size int64) bool {
 	return !a.short.disk && !a.short.memory &&
 		(a.held == 0 || a.held+size <= maxHeld) &&
 		a.pending() < maxPendingBodies
 }
 
-// The reasons for which growing commands are held back, in the order in which they are
-// told. A burst, which waits for answers to those before, is none.
+// Reasons for backpressure, in the order in which they are reported. A burst that only waits for earlier commands to
+// complete is not reported.
 const (
 	HeldForDisk   = "disk"   // the disks of a majority are below their reserve
 	HeldForMemory = "memory" // the live heap is above its limit
-	HeldForBodies = "bodies" // as many bodies as may be are in no snapshot yet
+	HeldForBodies = "bodies" // bodies not yet in a snapshot have reached their limit
 )
 
-// HoldReasons are all of them.
+// HoldReasons returns all possible reasons for backpressure.
 func HoldReasons() []string { return []string{HeldForDisk, HeldForMemory, HeldForBodies} }
 
-// reasons is why growing commands are held back now; empty if they are not.
+// reasons returns the current reasons for backpressure, if any.
 func (a *admission) reasons() (why []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -199,7 +197,7 @@ func (a *admission) reasons() (why []string) {
 	return why
 }
 
-// refusals is the number of commands that were refused so far.
+// refusals returns the number of commands rejected with ErrOverloaded so far.
 func (a *admission) refusals() uint64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()

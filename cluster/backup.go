@@ -9,9 +9,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Backup returns the bytes of a backup file that has all that any member acknowledged
-// before the call. A body that is damaged here comes from another member. The backup
-// is encrypted if this node's data directory is.
+// Backup streams a backup file with every write that any member acknowledged before the call. Bodies that are damaged
+// on this node are fetched from other members. The backup is encrypted if this node's data directory is.
 func (n *Node) Backup(ctx context.Context) (io.ReadCloser, error) {
 	began := n.config.Now().UTC().Truncate(time.Second)
 	meta, snapshot, err := n.OpenSnapshot(ctx)

@@ -21,64 +21,63 @@ import (
 )
 
 const (
-	// formEvery is how often a node without a cluster asks the others.
+	// formEvery is how often a node without a cluster polls the other nodes.
 	formEvery = 250 * time.Millisecond
 
-	// formTimeout is how long one of them may take over the answer.
+	// formTimeout is the timeout of one bootstrap request.
 	formTimeout = time.Second
 
-	// formGrace is how long a cluster may take to form before what it waits for becomes
-	// a warning: nodes that are started together do not come up at once.
+	// formGrace is how long bootstrap may take before its obstacles are logged as warnings. Nodes that are started
+	// together do not all come up at once.
 	formGrace = 5 * time.Second
 
-	// formRemind is how often it is logged what a node waits for.
+	// formRemind is how often a node logs again what prevents the bootstrap.
 	formRemind = time.Minute
 )
 
-// bootstrapper turns blank nodes into a cluster, once. A cluster forms only when
-// every member is reachable, blank, and has promised: written down, the id that
-// the node of the lowest name minted and the raft ids of all. So nodes that lost
-// their data cannot form an empty one while another still has it, whatever their
-// command lines say.
+// bootstrapper turns empty nodes into a cluster, once. A cluster forms only when every node is reachable, was empty,
+// and has promised: it has persisted all Raft IDs and the cluster ID that the node with the lowest name generated.
+// Nodes that lost their data therefore cannot form an empty cluster while another node still has it, whatever their
+// flags.
 //
-//	blank ──promise──► promised ──bootstrap──► member
+//	empty ──promise──► promised ──bootstrap──► member
 //
-// A promise is for good: a node leaves it only as a member of that very cluster,
-// when it has seen that all others have promised, or that one is a member. Each
-// step is on disk before anybody hears of it, so a node may stop at any time and
-// goes on where it was. A blank node that a cluster has added enters it without a
-// promise (joining.go). A sole founder needs only its own (bootstrap_node.go).
+// A promise is never withdrawn. The node becomes a member of that cluster once it sees that all others have promised,
+// or that one is already a member. Each step is persisted before other nodes learn of it, so a node can stop at any
+// time and resume. An empty node that a cluster has added joins without a promise (joining.go). A sole bootstrap node
+// needs only its own promise (bootstrap_node.go).
 type bootstrapper struct {
 	self      peer.Target
-	others    []peer.Target // of --cluster, by name
+	others    []peer.Target // the other nodes in --cluster, sorted by name
 	founder   string        // see Config.Founder
-	encrypted bool          // the data directory
+	encrypted bool          // this node's data directory is encrypted
 	call      func(ctx context.Context, to peer.Target, method byte, request []byte) ([]byte, error)
 	write     func(store.Identity) error
 	bootstrap func([]raft.Server) error
 	log       *slog.Logger
 	elapsed   func() time.Duration
 
-	members    func() []peer.Target // the others, once the node is a member
+	members    func() []peer.Target // returns the other members once this node is a member
 	membership func() membership
 	enforcedAt func() uint64
 	peerAccess *peerAccess
-	listened   bool // run has waited for listenFor
+	listened   bool // the initial wait of listenFor has elapsed
 
 	mu       sync.Mutex
 	identity store.Identity
-	obstacle string // what the node waits for
-	broken   error  // a promise could not be written down
-	// strangers are the names of nodes that asked to be of the cluster and are no members.
+	obstacle string // what currently prevents the bootstrap
+	broken   error  // set if writing the node's identity failed
+	// strangers lists the non-members whose bootstrap requests have already been logged.
 	strangers []string
-	// claim says that a cluster takes this node for a member, and holds until a time by elapsed.
+	// claim, if set, describes a cluster that treats this node as its member. It expires when elapsed reaches
+	// claimedUntil.
 	claim        string
 	claimedUntil time.Duration
 
 	formed chan struct{} // closed when the node is a member
 }
 
-// stage is how far a node is in the formation of its cluster.
+// stage is a node's progress through bootstrap.
 type stage string
 
 const (
@@ -87,36 +86,34 @@ const (
 	member     stage = "member"
 )
 
-// standing is what a node tells others of its formation.
+// standing is the bootstrap status that a node reports to other nodes.
 type standing struct {
 	Stage     stage           `json:"stage"`
 	Name      string          `json:"name"`
 	RaftID    string          `json:"raft_id"`
 	ClusterID string          `json:"cluster_id,omitempty"`
-	Members   []string        `json:"members"` // NAME=HOST:PORT, by name; of --cluster until it is a member
+	Members   []string        `json:"members"` // sorted NAME=HOST:PORT; taken from --cluster until the node is a member
 	Founders  []store.Founder `json:"founders,omitempty"`
 
-	Supports   uint32     `json:"supports,omitempty"` // the newest state version that its program knows
+	Supports   uint32     `json:"supports,omitempty"` // newest state version that the node's binary supports
 	Membership membership `json:"membership,omitzero"`
-	Claim      string     `json:"claim,omitempty"`       // see formation.claim
-	Encrypted  bool       `json:"encrypted,omitempty"`   // its data directory
-	EnforcedAt uint64     `json:"enforced_at,omitempty"` // see peerAccess
+	Claim      string     `json:"claim,omitempty"`       // see bootstrapper.claim
+	Encrypted  bool       `json:"encrypted,omitempty"`   // the node's data directory is encrypted
+	EnforcedAt uint64     `json:"enforced_at,omitempty"` // applied index if the node enforces access, or else 0 (see peerAccess)
 }
 
-// bootstrapRequest asks a node for its standing, after it has made the promise if
-// there is one to make.
+// bootstrapRequest asks a node for its bootstrap status. If Promise is set, the node first persists that promise.
 type bootstrapRequest struct {
 	From    standing `json:"from"`
 	Promise *promise `json:"promise,omitempty"`
 }
 
-// promise is to be of a cluster with these founders, and of no other.
+// promise is a node's durable commitment to bootstrap this cluster, with these initial members, and no other.
 type promise struct {
 	ClusterID string          `json:"cluster_id"`
-	Founders  []store.Founder `json:"founders"` // by name
+	Founders  []store.Founder `json:"founders"` // initial members, sorted by name
 }
 
-// stageOf is how far a node with this identity is.
 func stageOf(id store.Identity) stage {
 	switch {
 	case id.ClusterID == "":
@@ -129,8 +126,8 @@ func stageOf(id store.Identity) stage {
 
 var errDataGone = fmt.Errorf("%w: %s says that the node is a member, but its log and snapshots are missing", store.ErrIdentity, store.IdentityFile)
 
-// resume continues the formation of a node where it stopped. bootstrapped tells
-// that the node's log or snapshot names its members.
+// resume continues the bootstrap from where the node last stopped. bootstrapped is true if the node's log or snapshot
+// already contains a Raft configuration.
 func (f *bootstrapper) resume(bootstrapped bool) error {
 	f.formed, f.obstacle = make(chan struct{}), "looking for the other nodes"
 	switch stage := stageOf(f.identity); {
@@ -146,7 +143,7 @@ func (f *bootstrapper) resume(bootstrapped bool) error {
 	return nil
 }
 
-// clusterID is that of the node's cluster; empty until the node is a member.
+// clusterID returns the ID of the node's cluster, or "" until the node is a member.
 func (f *bootstrapper) clusterID() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -156,7 +153,7 @@ func (f *bootstrapper) clusterID() string {
 	return f.identity.ClusterID
 }
 
-// waitsFor is why the node is not a member yet; empty if it is.
+// waitsFor returns why the node is not a member yet, or "" if it is a member.
 func (f *bootstrapper) waitsFor() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -166,7 +163,7 @@ func (f *bootstrapper) waitsFor() string {
 	return "no cluster yet: " + f.obstacle
 }
 
-// run asks the others until the node is a member or ctx is done.
+// run polls the other nodes until this node is a member or ctx is done.
 func (f *bootstrapper) run(ctx context.Context) error {
 	ticker := time.NewTicker(formEvery)
 	defer ticker.Stop()
@@ -212,8 +209,7 @@ func (f *bootstrapper) setObstacle(obstacle string) {
 	f.obstacle = obstacle
 }
 
-// advance asks all others and takes the step that their answers allow. Otherwise
-// it tells what stands in the way.
+// advance polls all other nodes and takes the next bootstrap step, or returns the obstacle that prevents it.
 func (f *bootstrapper) advance(ctx context.Context) (obstacle string, err error) {
 	responses, obstacle := f.askAll(ctx, nil)
 	for _, a := range responses {
@@ -245,8 +241,8 @@ func (f *bootstrapper) advance(ctx context.Context) (obstacle string, err error)
 	return obstacle, nil
 }
 
-// isFounded reports whether all others have made the promise of this node as well,
-// or one already knows that they have.
+// isFounded reports whether all other nodes have made the same promise as s, or one of them is already a member of the
+// promised cluster.
 func (s standing) isFounded(responses []standing, others int) bool {
 	same := 0
 	for _, a := range responses {
@@ -261,8 +257,8 @@ func (s standing) isFounded(responses []standing, others int) bool {
 	return same == others || len(s.Founders) == 1
 }
 
-// askAll asks all others at once, and has them make a promise if there is one. It
-// returns the answers, and what stands in the way of a cluster by them.
+// askAll polls all other nodes concurrently, and asks them to promise p unless p is nil. It returns their responses and
+// a description of any obstacles to the bootstrap.
 func (f *bootstrapper) askAll(ctx context.Context, p *promise) ([]standing, string) {
 	mine := f.standing()
 	request := plainJSON(bootstrapRequest{mine, p})
@@ -289,7 +285,7 @@ func (f *bootstrapper) askAll(ctx context.Context, p *promise) ([]standing, stri
 	return responses, strings.Join(obstacles, "; ")
 }
 
-// ask asks one other node. The standing is empty if it did not answer.
+// ask polls one other node. The returned standing is zero if the node did not respond.
 func (f *bootstrapper) ask(ctx context.Context, to peer.Target, request []byte, mine standing) (a standing, obstacle string) {
 	a, err := f.exchange(ctx, to, request)
 	if err != nil {
@@ -300,7 +296,7 @@ func (f *bootstrapper) ask(ctx context.Context, to peer.Target, request []byte, 
 	return a, mine.obstacle(a)
 }
 
-// exchange sends a bootstrapRequest.
+// exchange sends an encoded bootstrapRequest and decodes the response.
 func (f *bootstrapper) exchange(ctx context.Context, to peer.Target, request []byte) (a standing, err error) {
 	response, err := f.call(ctx, to, peer.MethodBootstrap, request)
 	if err == nil {
@@ -316,8 +312,7 @@ func notReachable(to peer.Target, err error) string {
 	return fmt.Sprintf("%s is not reachable", to)
 }
 
-// obstacle is why a node cannot form a cluster with one that answered so; empty if
-// it can.
+// obstacle returns why node s cannot form a cluster with node a, or "" if it can.
 func (s standing) obstacle(a standing) string {
 	switch {
 	case s.isLeftOut(a) && !a.names(s.Name):
@@ -332,7 +327,7 @@ func (s standing) obstacle(a standing) string {
 		return fmt.Sprintf("%s was started with --cluster %s", a.Name, strings.Join(a.Members, ","))
 	case a.Stage == promised && s.ClusterID != a.ClusterID:
 		if s.Stage == stageEmpty && isFounder(a.Founders, s.Name, s.RaftID) {
-			return "" // its promise is on the way
+			return "" // this node is about to be asked for the same promise
 		}
 		return fmt.Sprintf("%s is bootstrapping cluster %s without this data directory; remove the data directories of all nodes and start again",
 			a.Name, a.ClusterID)
@@ -342,30 +337,28 @@ func (s standing) obstacle(a standing) string {
 	return ""
 }
 
-// isLeftOut reports whether the other node is a member of a cluster that this one is
-// not of.
+// isLeftOut reports whether node a is a member of a cluster to which node s does not belong.
 func (s standing) isLeftOut(a standing) bool { return a.Stage == member && a.ClusterID != s.ClusterID }
 
-// leftOutAdvice is what the operator of such a node must know.
+// leftOutAdvice returns operator advice for a node that its cluster lists as a member but that lacks the cluster's
+// data.
 func leftOutAdvice(t peer.Target) string {
 	return "this node has no data from that cluster: if its data directory was moved or is not mounted, stop the node and put the original directory back, " +
 		"never a copy; if the directory is lost, run " + memberCommandElsewhere(ReplaceMember, t) + ", or see `holdfast recover --help` if a majority of the members have lost their data"
 }
 
-// noMemberAdvice is what the operator of a node must know whose name the cluster does not
-// have.
+// noMemberAdvice returns operator advice for a node that the cluster does not list as a member.
 func noMemberAdvice(t peer.Target) string {
 	return "to add this node to the cluster, run " + memberCommandElsewhere(AddMember, t) + "; if it should not join, check its --node and --cluster"
 }
 
-// names reports whether a node was told of a member of that name.
+// names reports whether s.Members includes the given name.
 func (s standing) names(name string) bool {
 	_, ok := s.memberNamed(name)
 	return ok
 }
 
-// memberNamed is the member of that name as the node was told of it, NAME=HOST:PORT;
-// only the name, and false, if it was told of none.
+// memberNamed returns the NAME=HOST:PORT entry for name in s.Members. If there is none, it returns name and false.
 func (s standing) memberNamed(name string) (text string, ok bool) {
 	for _, m := range s.Members {
 		if strings.HasPrefix(m, name+"=") {
@@ -379,9 +372,8 @@ func isFounder(founders []store.Founder, name, raftID string) bool {
 	return slices.ContainsFunc(founders, func(f store.Founder) bool { return f.Name == name && f.RaftID == raftID })
 }
 
-// propose has the node of the lowest name mint a cluster id, and promise first,
-// when all others are blank. A node that is not the lowest waits to be asked.
-// It returns what stands in the way.
+// propose generates a cluster ID and makes the first promise, if this node has the lowest name and all others are
+// empty. Otherwise the node waits to be asked for its promise, and propose returns the obstacle.
 func (f *bootstrapper) propose(mine standing, responses []standing) (obstacle string, err error) {
 	for _, a := range responses {
 		if a.Name < mine.Name || a.Stage != stageEmpty {
@@ -404,8 +396,8 @@ func (f *bootstrapper) propose(mine standing, responses []standing) (obstacle st
 	return "", f.promise(p)
 }
 
-// promise writes down that the node will be of that cluster and of no other. It
-// does nothing if the node has promised before.
+// promise persists that this node will bootstrap cluster p and no other. It does nothing if the node has already
+// promised.
 func (f *bootstrapper) promise(p promise) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -438,7 +430,7 @@ func (f *bootstrapper) join() error {
 	return f.settle()
 }
 
-// settle writes down that the node is a member.
+// settle persists that bootstrap is complete and the node is a member.
 func (f *bootstrapper) settle() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -453,7 +445,7 @@ func (f *bootstrapper) settle() error {
 	return nil
 }
 
-// standing is where the node stands.
+// standing returns this node's bootstrap status.
 func (f *bootstrapper) standing() standing {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -474,8 +466,8 @@ func (f *bootstrapper) standing() standing {
 	return s
 }
 
-// respond is the peer.Handler of formation: it makes the promise that the request
-// asks for, if this node may, and tells where the node stands.
+// respond is the peer.Handler for bootstrap requests. It makes the requested promise, if this node may, and returns
+// this node's bootstrap status.
 func (f *bootstrapper) respond(_ context.Context, _ string, request []byte) []byte {
 	var r bootstrapRequest
 	if err := json.Unmarshal(request, &r); err != nil {
@@ -496,12 +488,11 @@ func (f *bootstrapper) respond(_ context.Context, _ string, request []byte) []by
 	return plainJSON(mine)
 }
 
-// maxStrangersNoted bounds the names that are remembered, since anybody may make them up
-// where there are no certificates.
+// maxStrangersNoted bounds bootstrapper.strangers, because without certificates a caller can invent any number of
+// names.
 const maxStrangersNoted = 16
 
-// noteStranger warns, once, of a node that wants to be of this node's cluster and is no
-// member of it.
+// noteStranger logs one warning for each non-member that sends this member a bootstrap request.
 func (f *bootstrapper) noteStranger(mine standing, name string) {
 	if mine.Stage != member || mine.names(name) {
 		return
@@ -517,8 +508,8 @@ func (f *bootstrapper) noteStranger(mine standing, name string) {
 	}
 }
 
-// mayPromise reports whether a blank node may promise what it is asked to: its own
-// members, with its own data folder among the founders.
+// mayPromise reports whether node s may make the promise in r: s must be empty, and the promise must list exactly the
+// members of s, including its own Raft ID.
 func (s standing) mayPromise(r bootstrapRequest) bool {
 	if s.Stage != stageEmpty || r.Promise.ClusterID == "" || !isFounder(r.Promise.Founders, s.Name, s.RaftID) {
 		return false

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// proposeAlone is propose where one node founds the cluster by itself. The others need not
-// answer, but any sign of a cluster stops it. found is what askAll had to say of the answers.
+// proposeAlone is like propose, for a cluster that one node bootstraps by itself (--founder). The other nodes need not
+// respond, but any sign of an existing cluster prevents the bootstrap. found is the obstacle that askAll returned.
 func (f *bootstrapper) proposeAlone(mine standing, responses []standing, found string) (obstacle string, err error) {
 	knowsCluster := func(s standing) bool { return s.Stage != stageEmpty || s.Claim != "" }
 	switch {

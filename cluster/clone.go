@@ -5,9 +5,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// ViewClone calls f with a copy of the state that this node has applied. The node goes on
-// meanwhile, but frees no body of that moment until f returns. A body that is damaged here
-// is asked of the other members.
+// ViewClone calls f with a copy of this node's applied state. The node keeps applying entries, but frees no body that
+// the copy references until f returns. Bodies that are damaged on this node are fetched from other members.
 func (n *Node) ViewClone(f func(raftfsm.View)) error {
 	var held *wal.Held
 	read := func(number uint64) ([]byte, error) {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Drain prepares for Close: receives in waiting answer empty at once, and new
-// ones do not wait; tails end, and the tasks of workers are canceled. Commands are still taken.
+// Drain prepares for Close. Waiting long polls return empty immediately and new ones do not wait, tails end, and worker
+// tasks are canceled. Commands are still accepted.
 func (n *Node) Drain() {
 	n.draining.Store(true)
 	n.tasks.Drain()
@@ -18,13 +18,11 @@ func (n *Node) Drain() {
 	n.tails.Drain(ErrNoLeader)
 }
 
-// closeTimeout bounds Close, which would else wait for a snapshot that is being
-// written, or for a disk that hangs.
+// closeTimeout bounds Close, which would otherwise wait for a snapshot in progress or for a hung disk.
 const closeTimeout = 1800 * time.Millisecond
 
-// Close drains, answers what is in flight, and closes the data directory. It
-// takes less than two seconds; with an error, the process must end, since it
-// may still write. The node cannot be used afterwards.
+// Close drains the node, completes the requests in flight and closes the data directory, all within two seconds. If it
+// fails, the process must exit, because the node may still be writing. The node cannot be used afterward.
 func (n *Node) Close() error {
 	n.closing.Do(func() {
 		n.Drain()
@@ -40,7 +38,8 @@ func (n *Node) Close() error {
 }
 
 func (n *Node) end() error {
-	// The tasks of workers record how they ended during the transfer: closeTimeout has no room for a wait of their own.
+	// Worker tasks record their results in parallel with the leadership transfer: closeTimeout is too short for both in
+	// turn.
 	var tasks sync.WaitGroup
 	tasks.Go(func() { n.tasks.Wait(handOverTimeout) })
 	n.stores.Stop()
@@ -50,18 +49,18 @@ func (n *Node) end() error {
 	n.stop()
 	err = errors.Join(err, n.closePort())
 	n.loops.Wait()
-	n.metricStore.Save() // the custom metrics of the open minute, whose entries a snapshot may have replaced
+	n.metricStore.Save() // saves the current minute's custom metrics, whose log entries a snapshot may have replaced
 	return errors.Join(err, n.stores.Close())
 }
 
-// handOver gives the leadership away before the node ends.
+// handOver transfers leadership before the node stops.
 func (n *Node) handOver() {
 	if !n.members.isOnlyVoter() && n.group.leading.Load() {
 		n.group.handOver(n.members.successor)
 	}
 }
 
-// cutOff breaks the connections with the others, and makes none any more.
+// cutOff closes all peer connections and prevents new ones.
 func (n *Node) cutOff() {
 	if n.port != nil {
 		_ = n.port.Abort()
@@ -75,8 +74,8 @@ func (n *Node) closePort() error {
 	return n.port.Close()
 }
 
-// fatal ends the process. The others see it gone first: the kernel would keep the
-// connections open for as long as a thread hangs in fsync.
+// fatal exits the process. It closes the peer connections first so that other members notice at once: the kernel would
+// keep the connections open for as long as a thread hangs in fsync.
 func (n *Node) fatal(code int, err error) {
 	if n.port != nil {
 		_ = n.port.Abort()

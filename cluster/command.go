@@ -9,27 +9,26 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// errTenureOver is why a call to a member that leads no more is given up.
+// errTenureOver cancels a forwarded call when the leader, or the route to it, changes.
 var errTenureOver = errors.New("another leader")
 
-// responseShare is the part of the time that a command may take which another member
-// leaves for its answer: that may say why the command was not executed, where a caller
-// who hears nothing knows nothing.
+// The leader's deadline for a forwarded command is earlier than the caller's by 1/responseShare of the request timeout.
+// That leaves time for a response saying why the command was not executed; without one, the outcome would be unknown.
 const responseShare = 100
 
-// operation is a command on its way to an answer.
+// operation is the state of one command across all attempts to have the leader execute it.
 type operation struct {
 	*gateway
 	numbering
-	p        *proposal // nil if it was left to the coalescer
+	p        *proposal // nil once abandoned to the group committer
 	grows    bool
-	admitted bool          // by this node's admission
-	ends     time.Duration // by elapsed
-	hint     peer.Target   // who leads, as another member says
-	over     bool          // there is no time for another try
+	admitted bool          // the command has passed this node's admission
+	ends     time.Duration // deadline, on the elapsed clock
+	hint     peer.Target   // the leader according to the last response, if any
+	over     bool          // no time is left for another attempt
 }
 
-// run tries until there is an answer, or no time.
+// run retries the command until it has a response or the deadline passes.
 func (o *operation) run(ctx context.Context) (raftfsm.Outcome, error) {
 	for o.enlist(ctx) {
 		r := o.tenure.Load()
@@ -59,7 +58,7 @@ func (o *operation) run(ctx context.Context) (raftfsm.Outcome, error) {
 	return raftfsm.Outcome{}, o.finish(false, ErrNoLeader)
 }
 
-// enlist gives the operation a number; false if there is no session in time.
+// enlist assigns the operation a session number if it has none. It returns false if no session opens in time.
 func (o *operation) enlist(ctx context.Context) bool {
 	for o.session == nil {
 		s, renewed := o.current()
@@ -82,8 +81,8 @@ func (o *operation) enlist(ctx context.Context) bool {
 	return true
 }
 
-// attempt tries once, at the leader of r. The error is nil, ErrNoLeader,
-// ErrOutcomeUnknown, ErrOverloaded, or a fault.
+// attempt sends the command once to the leader of r. The error is nil, ErrNoLeader, ErrOutcomeUnknown, ErrOverloaded or
+// an internal error.
 func (o *operation) attempt(ctx context.Context, r *tenure) (raftfsm.Outcome, error) {
 	switch {
 	case o.hint.Name != "":
@@ -116,7 +115,7 @@ func (o *operation) here(ctx context.Context) (raftfsm.Outcome, error) {
 	return o.p.outcome, o.p.err
 }
 
-// there has another member propose the command, if there is time for its answer.
+// there forwards the command to another member, if enough time is left for a response.
 func (o *operation) there(ctx context.Context, r *tenure, to peer.Target) (raftfsm.Outcome, error) {
 	call := proposalCall{left: o.ends - o.elapsed() - o.group.timeout/responseShare, grows: o.grows, relay: to == r.via}
 	if call.left <= 0 {
@@ -151,9 +150,8 @@ func (o *operation) there(ctx context.Context, r *tenure, to peer.Target) (raftf
 	return outcome, err
 }
 
-// hinted is the member that another one takes for the leader; zero if it is that
-// one itself, this one, the leader of r, to which a way is known, or one that this
-// node does not hear.
+// hinted resolves the leader hint in a response from member by. It returns the zero Target if the hint names by, this
+// node, the leader of r (to which a route is already known), or a member that does not respond to pings.
 func (g *gateway) hinted(leader string, by peer.Target, r *tenure) peer.Target {
 	if leader == "" || leader == by.Name || leader == g.node || leader == r.leader.Name || g.members.isDeaf(leader) {
 		return peer.Target{}
@@ -165,7 +163,7 @@ func (g *gateway) hinted(leader string, by peer.Target, r *tenure) peer.Target {
 	return target
 }
 
-// callError is what the failure of a call means for the operation.
+// callError maps a failed peer call to ErrNoLeader if the request was never sent, and otherwise to ErrOutcomeUnknown.
 func callError(err error) error {
 	if errors.Is(err, peer.ErrNotSent) {
 		return ErrNoLeader
@@ -173,7 +171,7 @@ func callError(err error) error {
 	return ErrOutcomeUnknown
 }
 
-// pause waits before the next try; false means that there is no time for one.
+// pause waits before the next attempt. It returns false if no time is left or the node is closing.
 func (o *operation) pause(ctx context.Context, r *tenure) bool {
 	if o.group.groupCommitter.isClosed() {
 		return false
@@ -189,7 +187,8 @@ func (o *operation) pause(ctx context.Context, r *tenure) bool {
 	return false
 }
 
-// finish acknowledges the number and gives the proposal back.
+// finish acknowledges the operation's number, recycles its proposal and returns err. told is true if the operation,
+// with the acknowledgments that it carried, is known to have been applied.
 func (o *operation) finish(told bool, err error) error {
 	o.retire(told)
 	if o.p != nil {

@@ -17,11 +17,11 @@ import (
 	"holdfast.internal/wal"
 )
 
-// notesSyncEvery is how often what members have reported is synced. It is written, which is
-// enough against kill -9, as often as they are asked.
+// notesSyncEvery is how often the commit indexes that other members report are fsynced. They are also written without
+// fsync at every ping interval, which is enough to survive kill -9.
 const notesSyncEvery = time.Second
 
-// keepNotes writes down what the other members report as committed, until ctx is done.
+// keepNotes persists the commit indexes that other members report, until ctx is done.
 func (g *group) keepNotes(ctx context.Context) {
 	writes, syncs := time.NewTicker(pingEvery), time.NewTicker(notesSyncEvery)
 	defer writes.Stop()
@@ -43,8 +43,8 @@ func (g *group) keepNotes(ctx context.Context) {
 	}
 }
 
-// history is what this node knows as committed. After a start that is more than its machine
-// has, which applies the log only when a leader says so.
+// history returns the log history that this node knows to be committed. After a restart that is ahead of the state
+// machine, which replays the log only once a leader sends a commit index.
 func (g *group) history() raftfsm.History {
 	mark, applied := g.stores.Committed.Mark(), g.machine.History()
 	if applied.Last < mark.Index {
@@ -53,12 +53,12 @@ func (g *group) history() raftfsm.History {
 	return applied
 }
 
-// tailContradicts reports whether what this node has beyond its own history, as of state version 1
-// or not known as committed, would pass for a part of the other history and is none. Raft takes
-// entries of one index and term for the same.
+// tailContradicts reports whether this node has entries outside its own history (written at state version 1, or not
+// known to be committed) that conflict with other although index and term match. Raft would treat such entries as
+// identical.
 func (g *group) tailContradicts(other raftfsm.History) bool {
 	known, applied := g.history().Last, g.machine.AppliedIndex()
-	version1 := g.machine.Settings().Version < raftfsm.RollingVersion // and so it was at applied
+	version1 := g.machine.Settings().Version < raftfsm.RollingVersion // versions only rise, so this also held at index applied
 	return slices.ContainsFunc(other.Starts, func(start raftfsm.TermStart) bool {
 		if version1 && start.Index <= applied {
 			return true
@@ -72,11 +72,11 @@ func (g *group) tailContradicts(other raftfsm.History) bool {
 	})
 }
 
-// vet looks at what a leader sends before raft does, and ends the node rather than let raft
-// replace an entry that was committed. It returns wal.ErrCommitted if raft must not have the request.
+// vet checks a leader's request before Raft sees it, and exits the process rather than let Raft overwrite a committed
+// entry. It returns wal.ErrCommitted if the request must not reach Raft.
 func (g *group) vet(rpc *raft.RPC) error {
 	known := g.history()
-	// Only leaders from the present term on must have all that is committed; raft refuses others.
+	// Only leaders of the current or a later term must have every committed entry. Raft rejects older leaders itself.
 	term := g.raft.Load().CurrentTerm()
 	switch r := rpc.Command.(type) {
 	case *raft.AppendEntriesRequest:
@@ -94,11 +94,11 @@ func (g *group) vet(rpc *raft.RPC) error {
 	return nil
 }
 
-// replaces reports whether a log that has an entry of this index and term lacks what this node
-// has up to the mark, or up to the snapshot with which it was opened.
+// replaces reports whether a log containing an entry with this index and term conflicts with this node's committed
+// entries, up to mark or the snapshot that the node started from.
 func (g *group) replaces(mark raftfsm.Mark, index, term uint64) bool {
 	floor, floorTerm := mark.Index, mark.Start.Term
-	if s := g.openedWith; s.Index > floor { // of state version 1, which has no history
+	if s := g.openedWith; s.Index > floor { // a snapshot of state version 1 records no history
 		floor, floorTerm = s.Index, s.Term
 	}
 	switch {
@@ -113,8 +113,8 @@ func (g *group) replaces(mark raftfsm.Mark, index, term uint64) bool {
 	return g.stores.Log.GetLog(index, &own) == nil && own.Term != term
 }
 
-// peekHistory reads the history of a snapshot that is coming in, and leaves the stream whole.
-// It is empty if it cannot be read: the installation will say why.
+// peekHistory reads the history from an incoming snapshot without consuming the stream. If that fails it returns an
+// empty history, and the installation reports the error.
 func (g *group) peekHistory(rpc *raft.RPC) raftfsm.History {
 	var head bytes.Buffer
 	stream := rpc.Reader
@@ -130,7 +130,7 @@ func (g *group) peekHistory(rpc *raft.RPC) raftfsm.History {
 	return history
 }
 
-// abandoned ends a node whose cluster has gone on without entries that were committed.
+// abandoned exits the process because member by has continued with a log that lacks committed entries.
 func (g *group) abandoned(by string) {
 	var reports []string
 	for _, n := range g.stores.Committed.Notes() {

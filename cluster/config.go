@@ -26,98 +26,92 @@ import (
 
 // Config configures a Node. Zero values are replaced by defaults in Start.
 type Config struct {
-	// DataDir is the node's folder. It is made with mode 0700 if it is missing.
+	// DataDir is the node's data directory. It is created with mode 0700 if it is missing.
 	DataDir string
 	// NodeName is the name by which operators know the node: 1–64 letters,
 	// digits, dots, hyphens or underscores. Default "n1".
 	NodeName string
-	// Members are this node and whom it asks first; blank nodes that all have the same list
-	// form a cluster of it. Later the members are those of raft's configuration. Without any
-	// the node is alone: a cluster by itself, without a peer port.
+	// Members lists this node and the peers to contact at startup. Empty nodes that all have the same list bootstrap a
+	// cluster from it; after that, Raft's configuration defines the members. Without Members, the node runs as a single
+	// node with no peer port.
 	Members []peer.Target
-	// Founder names the one of Members that forms a new cluster by itself; the others wait to be
-	// added. Empty: all form it together.
+	// Founder names the node in Members that bootstraps a new cluster by itself, while the others wait to be added. If
+	// it is empty, all nodes bootstrap together.
 	Founder string
-	// PeerListener is where this member's peer port listens; the others reach it at
-	// its address in Members. Start takes it over, and Close closes it.
+	// PeerListener is the listener of the peer port, which other nodes reach at this node's address in Members. Start
+	// takes ownership of it, and Close closes it.
 	PeerListener net.Listener
-	// PeerCredentials are for both directions. Nil: in the clear.
+	// PeerCredentials secure incoming and outgoing peer connections. If nil, peer traffic is unencrypted.
 	PeerCredentials *peer.Credentials
-	// Site tells whether the API listens on loopback only, and this node's peer and admin
-	// ports, which no member calls as the endpoint of a subscription.
+	// Site says whether the API listens on loopback only, and lists this node's peer and admin ports, which all members
+	// block as subscription endpoints.
 	Site delivery.Site
-	// APIURL is where subscribers reach this node. It replaces the bootstrap node's address in
-	// the links of the SNS messages that this node renders. Empty: that address stays.
+	// APIURL is where subscribers reach this node. If set, it replaces the bootstrap node's address in the links of the
+	// SNS messages that this node renders.
 	APIURL string
-	// Seed is what the replicated settings are when the cluster forms. Later it
-	// is only compared with them. Its cluster id and keys are not looked at.
-	// Default raftfsm.DefaultSettings.
+	// Seed holds the initial replicated settings of a new cluster. An existing cluster only compares its settings with
+	// it. Its cluster ID and keys are ignored. Default raftfsm.DefaultSettings.
 	Seed raftfsm.Settings
-	// Services are those of the state machine. Nil: SQS, SNS and IAM.
+	// Services are the services that the state machine runs. Default: SQS, SNS and IAM.
 	Services *raftfsm.Registry
-	// SetCommand tells the operator how to put a value of Seed in force later; it may be nil.
+	// SetCommand returns the command line with which an operator can apply a value of Seed later. It may be nil.
 	SetCommand func(raftfsm.NamedSetting) string
-	// Workers run while this node leads. Nil: those of SNS, which an explicit list must include.
+	// Workers run while this node leads. Default: the SNS workers, which an explicit list must also include.
 	Workers []worker.Factory
 	// Metrics are recorded into Node.MetricStore once a minute. Nil: nothing is recorded.
 	Metrics []metricrecorder.Part
-	// Keyring seals and opens the secrets of access keys. Nil: they are stored plain.
+	// Keyring encrypts and decrypts the secrets of access keys. If nil, they are stored in plain text.
 	Keyring *keyring.Ring
 	// ReadKeyring reads the file of Keyring again, to detect changes. It may be nil.
 	ReadKeyring func() (*keyring.Ring, error)
 	// Encrypt creates DataDir encrypted with the master keys of Keyring, and rejects an existing
 	// one that is not encrypted. An encrypted directory stays encrypted without it.
 	Encrypt bool
-	// RequestTimeout is how long a command may take, and the proposal of a receive.
-	// Default 10 s.
+	// RequestTimeout bounds each command, and the proposal of each receive. Default 10 s.
 	RequestTimeout time.Duration
-	// Logger gets what operators want to know. Default: discarded.
+	// Logger receives the log for operators. Default: discard.
 	Logger *slog.Logger
 	// Now is the wall clock. Default time.Now.
 	Now func() time.Time
-	// Elapsed is a clock without steps. Default CLOCK_BOOTTIME.
+	// Elapsed is a monotonic clock. Default CLOCK_BOOTTIME.
 	Elapsed func() time.Duration
-	// Fatal ends the process, with one of the exit codes, after every listener
-	// and connection was closed: nothing may be acknowledged any more. It is
-	// called at most once, from a goroutine that does not touch the disk.
-	// Default: a panic.
+	// Fatal must close every listener and connection, so that nothing more is acknowledged, and then exit the process
+	// with code. It is called at most once, from a goroutine that does no disk I/O. Default: panic.
 	Fatal func(code int, err error)
-	// Memory is the size of the live heap without Buffers, in bytes, from which growing
-	// commands are held back. Default: half of host.Memory.
+	// Memory is the size of the live heap in bytes, excluding Buffers, above which state-growing commands are
+	// throttled. Default: half of host.Memory.
 	Memory int64
 	// Buffers, which may be nil, returns the bytes that client connections and their requests and
 	// responses are using. It is called concurrently, from the start.
 	Buffers func() int64
-	// DiskReserve is the free space, in bytes, below which growing commands are
-	// held back. Default 1 GiB.
+	// DiskReserve is the free space, in bytes, below which state-growing commands are throttled. Default 1 GiB.
 	DiskReserve int64
 	// ScrubInterval is how often the snapshot and the segments are verified in the background.
 	// Default 24 h; negative: never.
 	ScrubInterval time.Duration
-	// SnapshotEntries, for tests, has a snapshot taken after so many entries.
-	// Default 0: only by the triggers of an ordinary node.
+	// SnapshotEntries, for tests, also triggers a snapshot after this many entries. 0 disables the trigger.
 	SnapshotEntries uint64
-	// RetainLog, for tests, is how many bytes of log stay behind a snapshot for members that
-	// lag. 0: the defaults of package wal.
+	// RetainLog, for tests, is how many bytes of log are kept after a snapshot for lagging members. 0 selects the
+	// defaults of package wal.
 	RetainLog int64
-	// Console is the address that the web console listens on, if any, after https:// with TLS.
-	// The other members remember it.
+	// Console is the listen address of the web console, if any, prefixed with https:// if it uses TLS. The other
+	// members remember it.
 	Console string
 	// Version is shown in Status.
 	Version string
-	// Ephemeral is for a node whose data end with it: it does not wait for the disk, and elects
-	// itself at once. It must be alone, and DataDir must be there and empty.
+	// Ephemeral is for a node whose data need not outlive the process. The node does not wait for the disk, and elects
+	// itself immediately. It must be a single node, and DataDir must exist and be empty.
 	Ephemeral bool
 	// InMemory, for tests in virtual time, replaces DataDir.
 	InMemory *store.InMemory
-	// FreeDisk, for tests, replaces asking the file system of DataDir.
+	// FreeDisk, for tests, replaces the query for the free space in DataDir.
 	FreeDisk func() (int64, error)
 
-	retainBytes, retainLimit int64 // of the log; other than the defaults in tests
+	retainBytes, retainLimit int64 // log retention limits, which tests override
 
 	// peerDial, for tests, replaces TCP.
 	peerDial func(ctx context.Context, address string) (net.Conn, error)
-	// callEndpoint, for tests, replaces the network towards endpoints.
+	// callEndpoint, for tests, replaces the network calls to subscription endpoints.
 	callEndpoint func(context.Context, delivery.Request) delivery.Result
 	// wrapFSM, for tests, intercepts the calls from raft to the state machine.
 	wrapFSM func(raft.BatchingFSM) raft.BatchingFSM
@@ -173,8 +167,8 @@ func (c Config) withDefaults() (Config, error) {
 	return c, c.checkMembers()
 }
 
-// CheckMembers fails for a list of members that no cluster can have: it needs two
-// at least, each with a name and an address of its own, and node among them.
+// CheckMembers validates a member list: it must have at least two members with unique names and addresses, and must
+// include node.
 func CheckMembers(members []peer.Target, node string) error {
 	names, addresses := map[string]bool{}, map[string]bool{}
 	for _, m := range members {

@@ -10,33 +10,47 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// confirmations finds out, for a leader that was asked something, whether it still led when the
-// question arrived: a majority must have been in its term since. No clock takes part. Each
-// question draws a ticket, and a proof that was asked for after that holds for it and for all
-// before it.
+// confirmations makes reads linearizable without a log entry and without relying on clocks.
+//
+// The leader may serve a read from its applied state only if it was still the leader after the read arrived. That state
+// is then complete: the leader began its term with a barrier, and every later acknowledgment came from its own apply.
+// Each read takes a ticket from a counter, and waits for one of two proofs of leadership:
+//
+//   - An entry that was proposed after the ticket was taken has been committed (commit).
+//   - A majority of voters, asked after the ticket was taken, are still in the leader's term (poll).
+//
+// A proof for one ticket covers all earlier tickets, so concurrent reads share it. Each voter has at most one request
+// in flight, so a dead voter blocks nothing. Followers forward reads in batches that carry their own term, which counts
+// as their confirmation, so a three-node cluster serves a batch at once. Reads have no effects, so retries need no
+// session.
+//
+// Raft's VerifyLeader is not used because it counts responses from before the read. Followers do not serve reads
+// because they learn of a commit only with the next append.
+//
+// Lock order: mu, then members.mu (through majority), then clock.mu.
 type confirmations struct {
 	majority func(agrees func(name string) bool) bool
 	tickets  atomic.Uint64
 
 	mu        sync.Mutex
-	committed uint64            // ticket at the proposal of the newest entry that was committed
-	voters    map[string]*voter // the others that are polled, by name; majority knows who counts
-	progress  chan struct{}     // closed at the next proof; nil while nobody waits
+	committed uint64            // newest ticket that a committed entry has confirmed
+	voters    map[string]*voter // other members by name, including non-voters, which majority ignores
+	progress  chan struct{}     // closed at the next update; nil while no read waits
 }
 
-// voter is another member, and its last word.
+// voter holds another member's latest response to a request for its term.
 type voter struct {
-	wanted chan struct{} // capacity 1: somebody needs a newer word
-	term   uint64        // that it was in after
-	ticket uint64        // this one was drawn
+	wanted chan struct{} // capacity 1; signals poll to ask the member again
+	term   uint64        // term that the member reported
+	ticket uint64        // newest ticket taken before the member was asked
 }
 
 func newConfirmations(majority func(agrees func(name string) bool) bool) *confirmations {
 	return &confirmations{majority: majority, voters: map[string]*voter{}}
 }
 
-// await returns true once enough others have been in the term since it was called, and false when
-// ctx is done or over is closed before. Witness, unless it is empty, has said so already.
+// await waits until leadership in term is confirmed as of this call. It returns false if ctx ends or over is closed
+// first. witness, if not empty, names a member that has already confirmed the term.
 func (c *confirmations) await(ctx context.Context, over <-chan struct{}, term uint64, witness string) bool {
 	ticket := c.tickets.Add(1)
 	for {
@@ -54,7 +68,8 @@ func (c *confirmations) await(ctx context.Context, over <-chan struct{}, term ui
 	}
 }
 
-// check looks for a proof. Without one it has the voters asked, and says when to look again.
+// check reports whether ticket is confirmed. If not, it has the voters asked again, and returns a channel that is
+// closed when it is worth checking again.
 func (c *confirmations) check(ticket, term uint64, witness string) (progress <-chan struct{}, proven bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -78,7 +93,7 @@ func (c *confirmations) check(ticket, term uint64, witness string) (progress <-c
 
 func (v *voter) confirms(ticket, term uint64) bool { return v.ticket >= ticket && v.term == term }
 
-// update changes what is known, and has all who wait look again.
+// update runs change under mu and wakes all waiting reads.
 func (c *confirmations) update(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -89,13 +104,13 @@ func (c *confirmations) update(change func()) {
 	}
 }
 
-// commit notes that an entry was committed which was proposed after the ticket was drawn.
+// commit records the commit of an entry that was proposed after ticket was taken.
 func (c *confirmations) commit(ticket uint64) {
 	c.update(func() { c.committed = max(c.committed, ticket) })
 }
 
-// poll asks one voter for its term whenever that is wanted, one request at a time, until ctx is
-// done. Ask returns 0 for no answer. A voter that hangs holds up no other.
+// poll asks one member for its term whenever a read needs it, one request at a time, until ctx is done. ask returns 0
+// if there is no response. Each member has its own poll, so one that hangs delays no other.
 func (c *confirmations) poll(ctx context.Context, name string, ask func() uint64) {
 	v := &voter{wanted: make(chan struct{}, 1)}
 	c.update(func() { c.voters[name] = v })
@@ -112,7 +127,7 @@ func (c *confirmations) poll(ctx context.Context, name string, ask func() uint64
 	}
 }
 
-// notify wakes whoever waits on a channel of capacity 1, or will.
+// notify signals a channel of capacity 1 without blocking.
 func notify(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -120,21 +135,21 @@ func notify(c chan<- struct{}) {
 	}
 }
 
-// pollTerms asks the other members for their terms whenever that is wanted, until ctx is done.
+// pollTerms runs confirmations.poll for each other member until ctx is done.
 func (g *gateway) pollTerms(ctx context.Context) {
 	g.members.each(ctx, func(ctx context.Context, name string) {
 		g.group.confirmations.poll(ctx, name, func() uint64 { return g.askTerm(ctx, name) })
 	})
 }
 
-// askTerm asks a member which term it is in; 0 if it does not say. It pauses after an answer
-// that confirms nothing, since it will be asked again at once.
+// askTerm returns a member's current term, or 0 if it does not respond. If that is not this leader's term, askTerm
+// sleeps first, because the member will be asked again immediately.
 func (g *gateway) askTerm(ctx context.Context, name string) uint64 {
 	call, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	var response []byte
 	if to, err := g.members.target(name); err == nil {
-		response, _ = g.port.Call(call, to, peer.MethodTerm, nil) // the pings tell why
+		response, _ = g.port.Call(call, to, peer.MethodTerm, nil) // the ping loop reports failures
 	}
 	term, _ := binary.Uvarint(response)
 	if term != g.group.term.Load() {
@@ -143,13 +158,14 @@ func (g *gateway) askTerm(ctx context.Context, name string) uint64 {
 	return term
 }
 
-// handleTerm is the peer.Handler of askTerm. Raft raises its term before it votes in it.
+// handleTerm is the peer.Handler for askTerm. Raft raises its term before voting, so the member has not voted in a
+// later one.
 func (g *gateway) handleTerm(context.Context, string, []byte) []byte {
 	return binary.AppendUvarint(nil, g.group.raft.Load().CurrentTerm())
 }
 
-// confirm reports whether this node's state has all that was acknowledged before the call. A
-// witness, if there is one, was in the given term after its questions had arrived.
+// confirm reports whether this node is the leader and its state includes every write acknowledged before the call.
+// witness, if not empty, names a member that was in witnessTerm after the reads that it forwards had arrived.
 func (g *group) confirm(ctx context.Context, witness string, witnessTerm uint64) bool {
 	over, term := g.changed(), g.term.Load()
 	leads := func() bool { return g.leading.Load() && g.raft.Load().CurrentTerm() == term }

@@ -13,9 +13,9 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// The size of a receive's messages is known only when they are read. Small contents are used at
-// once. Large ones are dropped, and read again when the client's node has memory for them, so that
-// neither that node nor the leader holds them for a receive that is waiting.
+// The size of a receive's message bodies is known only once they are read. Small contents are used immediately. Large
+// contents are dropped and read again when the client's node has reserved memory, so that neither that node nor the
+// leader holds them while the receive waits.
 const (
 	// smallContents is the most bytes that a receive may read without reserving memory.
 	smallContents = 64 << 10
@@ -24,11 +24,11 @@ const (
 	maxSizings = 16
 )
 
-// sizer limits the reads of contents of unknown size.
+// sizer is a semaphore that limits concurrent reads of message bodies whose size is not yet known.
 type sizer chan struct{}
 
-// readSmall reads the bodies of o into memory and reports true if they are small. If not, it
-// replaces them with their size, unless the leader has done so.
+// readSmall reads the bodies of o into memory and reports true if they total at most smallContents. Otherwise it
+// replaces them with their total size in o.Omitted, unless the leader has already done so.
 func (s sizer) readSmall(o *raftfsm.Outcome) bool {
 	if len(o.Bodies) == 0 {
 		return o.Omitted == 0
@@ -55,15 +55,15 @@ func receivedIn(o *raftfsm.Outcome) []sqs.Received {
 	return result.Messages
 }
 
-// withContents returns the outcome of a receive with its bodies. It returns errReleased if it had to
-// release the messages while it waited for memory, which it now has.
+// withContents loads the bodies of a receive's outcome. It returns errReleased if it had to release the messages while
+// waiting for memory; the memory is then reserved, and the caller can receive again.
 func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome) (raftfsm.Outcome, error) {
 	forwarded := o.Bodies
 	if n.sizer.readSmall(&o) {
 		return o, nil
 	}
 	if n.machine.AppliedIndex() < o.Index {
-		// A leader of an earlier release sends large contents too, and cannot be asked again.
+		// A leader on an older release sends large bodies too, and does not support fetching them again.
 		o.Bodies = forwarded
 	}
 	c, index, received := p.Command, o.Index, receivedIn(&o)
@@ -86,7 +86,7 @@ func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome
 	return o, err
 }
 
-// reload gets the bodies of a receive from this node or, while that is behind, from the leader.
+// reload reads the bodies of a receive from this node, or from the leader if this node has not applied the receive yet.
 func (n *Node) reload(ctx context.Context, queue sqs.QueueKey, o raftfsm.Outcome) (raftfsm.Outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, receiveGrace)
 	defer cancel()
@@ -103,7 +103,7 @@ func (n *Node) reload(ctx context.Context, queue sqs.QueueKey, o raftfsm.Outcome
 	return n.machine.Reload(queue, o), nil
 }
 
-// askContents asks the leader, or the member through which this node reaches it, to reload a receive.
+// askContents fetches the bodies of a receive from the leader, or from the member that relays to it.
 func (g *gateway) askContents(ctx context.Context, queue sqs.QueueKey, o *raftfsm.Outcome) (raftfsm.Outcome, error) {
 	tenure := g.tenure.Load()
 	if !tenure.known || tenure.here {
@@ -122,7 +122,6 @@ func (g *gateway) askContents(ctx context.Context, queue sqs.QueueKey, o *raftfs
 	return reloaded, err
 }
 
-// handleContents is the peer.Handler of askContents.
 func (g *gateway) handleContents(_ context.Context, _ string, request []byte) []byte {
 	r := callReader{data: request}
 	format := r.byte()

@@ -15,39 +15,36 @@ import (
 	"holdfast.internal/wal"
 )
 
-// damage is what a node does about bodies that are damaged on its disk. It gets
-// them from other members, by number, since a number stands for the same bytes on
-// all of them. If every member says that it has none, the message is given up by an
-// entry: from then on it is handed out by nobody. As long as one does not answer,
-// the message stays, and is received again when its lease ends.
+// damage handles message bodies that are damaged on this node's disk. It fetches them from other members by body
+// number, which identifies the same bytes on every member. If no member has an intact copy, a log entry marks the
+// message as lost and it is never delivered again. While any member does not respond, the message stays, and is
+// received again after its visibility timeout.
 type damage struct {
 	bodies raftfsm.Bodies
-	repair func(number uint64, body []byte) (kept bool, err error) // nil: in memory
-	next   func() uint64                                           // the first number that no body has yet
+	repair func(number uint64, body []byte) (kept bool, err error) // nil if the stores are in memory
+	next   func() uint64                                           // returns the next unassigned body number
 	others func() []peer.Target
 	call   func(ctx context.Context, to peer.Target, method byte, request []byte) ([]byte, error)
 	do     func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
 	log    *slog.Logger
 }
 
-// bodyTimeout is how long a member may take to answer for a body.
+// bodyTimeout is the timeout for fetching a body from other members.
 const bodyTimeout = 2 * time.Second
 
-// The request for a body is a format and its number; the answer is a bodyState,
-// and the body if there is one.
+// A body request is bodyFormat and the body number. The response is a bodyState, followed by the body if it is intact.
 const bodyFormat = 1
 
-// bodyState is what a member says of a body.
+// bodyState is the condition of one member's copy of a body.
 type bodyState byte
 
 const (
-	bodyUnknown bodyState = iota // it does not answer, or has not come as far in the log
+	bodyUnknown bodyState = iota // the member did not respond, or has not reached that point in the log
 	bodyIntact
-	bodyDamaged // or gone
+	bodyDamaged // the copy is damaged or missing
 )
 
-// shared are the bodies for the machine: to read one that is damaged is to get it
-// from another member.
+// shared returns the body store for the state machine, wrapped so that damaged bodies are fetched from other members.
 func (d *damage) shared() raftfsm.Bodies {
 	if len(d.others()) == 0 || d.repair == nil {
 		return d.bodies
@@ -55,7 +52,7 @@ func (d *damage) shared() raftfsm.Bodies {
 	return sharedBodies{d.bodies, d}
 }
 
-// sharedBodies are bodies with damage in mind.
+// sharedBodies is a body store that falls back to other members when a body is damaged.
 type sharedBodies struct {
 	raftfsm.Bodies
 	damage *damage
@@ -81,8 +78,8 @@ func isDamage(err error) bool {
 	return errors.Is(err, wal.ErrDamagedBody) || errors.Is(err, wal.ErrCorrupt)
 }
 
-// recover gets a body from another member. If none has it, the error is wal.ErrDamagedBody even
-// for a missing file, so that the message is withheld and keeps back no other.
+// recover fetches a body from another member and repairs the local copy. If no member has it, the error is
+// wal.ErrDamagedBody, even for a missing file, so that only this message is withheld and others are still delivered.
 func (d *damage) recover(number uint64, damaged error) ([]byte, error) {
 	body, found := d.fetch(context.Background(), number)
 	if !errors.Is(damaged, wal.ErrDamagedBody) {
@@ -93,7 +90,7 @@ func (d *damage) recover(number uint64, damaged error) ([]byte, error) {
 	}
 	kept, err := d.repair(number, body)
 	d.log.Warn("fetched a copy of a damaged message body from another member", "number", number, "damage", damaged, "kept", kept, "err", err)
-	if errors.Is(err, wal.ErrDamagedBody) { // it cannot be that body
+	if errors.Is(err, wal.ErrDamagedBody) { // the repair rejected the copy as not matching this body
 		return nil, damaged
 	}
 	return body, nil
@@ -108,8 +105,7 @@ func (d *damage) fetch(ctx context.Context, number uint64) (body []byte, found b
 	return body, found
 }
 
-// ask asks all other members for a body, and calls each with what they say, one by
-// one, until it returns false.
+// ask requests a body from all other members concurrently, and passes each response to each until that returns false.
 func (d *damage) ask(ctx context.Context, number uint64, each func(bodyState, []byte) (more bool)) {
 	ctx, cancel := context.WithTimeout(ctx, bodyTimeout)
 	defer cancel()
@@ -132,7 +128,7 @@ func (d *damage) ask(ctx context.Context, number uint64, each func(bodyState, []
 	}
 }
 
-// respond is the peer.Handler of requests for bodies.
+// respond is the peer.Handler for body requests.
 func (d *damage) respond(_ context.Context, _ string, request []byte) []byte {
 	if len(request) != 9 || request[0] != bodyFormat {
 		return []byte{byte(bodyUnknown)}
@@ -141,9 +137,9 @@ func (d *damage) respond(_ context.Context, _ string, request []byte) []byte {
 	return append([]byte{byte(state)}, body...)
 }
 
-// own is what this node says of a body.
+// own returns the condition of this node's copy of a body, and the body if it is intact.
 func (d *damage) own(number uint64) (bodyState, []byte) {
-	next := d.next() // before Pin: what is stored meanwhile is not gone
+	next := d.next() // read before Pin, so that a body stored in between is not reported as missing
 	read, found := d.bodies.Pin(number)
 	if !found {
 		if number < next {
@@ -155,7 +151,7 @@ func (d *damage) own(number uint64) (bodyState, []byte) {
 	switch {
 	case err == nil:
 		return bodyIntact, body
-	case errors.As(err, new(*fs.PathError)): // the file may be readable again: nobody gives the message up
+	case errors.As(err, new(*fs.PathError)): // the I/O error may be transient, so the message must not be marked as lost
 		return bodyUnknown, nil
 	case errors.Is(err, wal.ErrDamagedBody):
 		return bodyDamaged, nil
@@ -163,7 +159,7 @@ func (d *damage) own(number uint64) (bodyState, []byte) {
 	return bodyUnknown, nil
 }
 
-// withheld deals with a message of which the body could not be handed out.
+// withheld logs a message whose body is damaged, and marks it as lost if no member has an intact copy.
 func (d *damage) withheld(ctx context.Context, queue sqs.QueueKey, m sqs.Received, damaged error) {
 	log := d.log.With("account", queue.Account, "queue", queue.Name, "sequence", m.Receipt.Sequence, "damage", damaged)
 	if !d.isLost(ctx, m.Body) {
@@ -179,8 +175,7 @@ func (d *damage) withheld(ctx context.Context, queue sqs.QueueKey, m sqs.Receive
 	log.Error("message lost: its body is damaged on every member", "index", outcome.Index)
 }
 
-// isLost reports whether all members, this one included, say that they do not have
-// a body that was stored.
+// isLost reports whether every member, including this node, reports the body as damaged or missing.
 func (d *damage) isLost(ctx context.Context, number uint64) bool {
 	state, _ := d.own(number)
 	lost := state == bodyDamaged

@@ -6,9 +6,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// endIfDiverged ends the node if its state, by the digests of its own, differs from
-// that of all others: it applied the same entries with another result, so one
-// more answer of it is one too many.
+// endIfDiverged exits the process if this node's state digests (own) disagree with those of a majority. The node has
+// then applied the same entries with a different result, and must not serve another request.
 func (n *Node) endIfDiverged(own []raftfsm.IndexedDigest) {
 	voters := n.members.roster().voters()
 	index, alone := diverged(own, n.members.votersUp(voters), len(voters))
@@ -19,9 +18,8 @@ func (n *Node) endIfDiverged(own []raftfsm.IndexedDigest) {
 		index, replaceAdvice(n.members.self)))
 }
 
-// diverged reports whether more than half of so many members have the same digest
-// at an index, and this node another one. It cannot tell who is right when there
-// is no such majority.
+// diverged reports whether, at some index, a majority of the members agree on a digest that differs from this node's.
+// Without such a majority it is impossible to tell which node is right.
 func diverged(own []raftfsm.IndexedDigest, others []pong, members int) (index uint64, alone bool) {
 	for _, d := range own {
 		votes := map[uint64]int{}

@@ -1,51 +1,47 @@
-// Package cluster runs a node among nodes. It owns everything that is uncertain
-// (time, disk, identity, who leads) and hands it to the replicated state machine
-// as data.
+// Package cluster runs one node of a Raft cluster. It handles everything nondeterministic (time, disks, node identity,
+// leadership) and passes it to the replicated state machine as data.
 //
-// The face is Node: Start opens the data directory, the raft group and its
-// stores; Do has one command executed, or a question answered; Poll is the long
-// poll; View reads the applied state; Close drains and stops. A service needs nothing
-// more than these and Config.Workers. A Node only delegates to its parts:
+// The API is Node. Start opens the data directory, the stores and the Raft group; Do executes a command or a
+// linearizable read; Poll long-polls a queue; View reads the applied state; Close drains and stops the node. A service
+// needs only these and Config.Workers. Node delegates to these components:
 //
-//	group        the raft group: set-up, leadership, proposals and their retries
-//	coalescer    packs the commands that wait into few log entries
-//	admission    holds back commands that make the state grow, before the log
-//	line         receivers who wait for messages, first come, first served
-//	clock        cluster time, which every entry is stamped with
-//	pulse        proposes work that is due without anybody asking
-//	workers      of services (package worker), run while this node leads
-//	snapshotter  decides when a snapshot is due
-//	watchdog     ends the process when its disk fails or stalls
-//	gauges       disk space and memory, looked at ten times a second
+//	group           the Raft group: setup, leadership, proposals and their retries
+//	groupCommitter  group commit: packs waiting commands into few log entries
+//	admission       backpressure on commands that grow the state, before they are proposed
+//	line            the long-poll queue, first come, first served
+//	clock           cluster time, with which every entry is stamped
+//	tick loop       proposes work that becomes due without a client request
+//	workers         background work of services (package worker), run while this node leads
+//	snapshotter     decides when to take a snapshot
+//	watchdog        exits the process when its disk fails or stalls
+//	gauges          samples disk space and memory ten times a second
 //
-// and, as a member of a cluster, to
+// A member of a multi-node cluster also has:
 //
-//	gateway      carries commands and receives to the leader, until they are answered,
-//	             and those of a member that does not reach the leader
-//	formation    turns blank nodes into a cluster, once
-//	gate         keeps out members on older copies of their data, or of other versions
-//	port         the peer port (package peer), for raft and for requests
-//	pings        ask the other members how they are
-//	members      what they said: who is up, what the log must keep, whose disk is low
-//	readiness    whether this node keeps up with the leader
+//	gateway       forwards requests to the leader, and relays for members that cannot reach it
+//	bootstrapper  turns empty nodes into a cluster, once
+//	gate          rejects members with a stale data directory or an incompatible version
+//	port          the peer port (package peer), for Raft and for other requests
+//	pings         polls the other members for their status
+//	members       their latest status: which are up, what the log must keep, which disks are low
+//	readiness     tracks whether this node keeps up with the leader
 //
-// No part holds a *Node; each gets what it needs when it is made.
+// No component holds a *Node; each gets its dependencies at construction. The central mechanisms are described at
+// groupCommitter, confirmations (linearizable reads), gateway (forwarding with sessions), clientReceive (long polling
+// across nodes) and snapshotter. DESIGN.md has the complete lock order.
 //
 // Invariants:
 //
-//   - The outcome of a change is returned only after its entry was fsynced by a majority and
-//     applied by the leader; here it may be applied a moment later.
-//   - A command of a member's client is executed at most once, however often the
-//     gateway has to send it.
-//   - ErrNoLeader and ErrOverloaded mean that nothing was and nothing will be
-//     done. ErrOutcomeUnknown means that the command may yet be applied.
-//   - A receive is proposed only if more messages are available than the receives
-//     in progress can take. A waiter whose client has left proposes nothing.
-//   - Cluster time never goes back, and runs within 500 ppm of real time except
-//     for a logged step forward.
-//   - After the first failed write to the log nothing is acknowledged.
+//   - The outcome of a write is returned only after a majority has fsynced its entry and the leader has applied it. The
+//     local node may apply it a moment later.
+//   - A client's command is executed at most once, however often the gateway sends it.
+//   - ErrNoLeader and ErrOverloaded mean that the command was not and will not be executed. ErrOutcomeUnknown means
+//     that it may have been, or may still be.
+//   - A receive is proposed only if more messages are available than the receives in progress can take. A poll whose
+//     client has disconnected proposes nothing.
+//   - Cluster time never decreases, and runs within 500 ppm of real time except for a logged step forward.
+//   - Nothing is acknowledged after the first failed write to the log.
 //
-// A node without Config.Members is alone: the only voter of its group, over raft's
-// in-memory transport, without a peer port. Started with them, it is the first member of
-// a cluster that others join by Node.ChangeMembers.
+// Without Config.Members, a node is a single node: the only voter of its group, with Raft's in-memory transport and no
+// peer port. Restarted with Members, it is the first member of a cluster that others join by Node.ChangeMembers.
 package cluster

@@ -14,12 +14,11 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// ErrNeeded says that the cluster would not serve without this node.
+// ErrNeeded means that the cluster would lose its quorum without this node.
 var ErrNeeded = errors.New("the cluster needs this node")
 
-// TryDrain is Drain if a majority of the voters is ready without this node, and else
-// returns ErrNeeded. The node calls itself draining before it asks the others, so of two
-// that try at once at least one hears of the other.
+// TryDrain calls Drain if a majority of the voters is ready without this node, and otherwise returns ErrNeeded. The
+// node reports itself as draining before it asks the others, so if two nodes try at once, at least one sees the other.
 func (n *Node) TryDrain(ctx context.Context) error {
 	n.drainTries.Add(1)
 	defer n.drainTries.Add(-1)
@@ -33,11 +32,11 @@ func (n *Node) TryDrain(ctx context.Context) error {
 	return nil
 }
 
-// mayStop reports whether the others must not count on this node. TryDrain sets the
-// second before it takes back the first, hence the order.
+// mayStop reports whether this node is draining or trying to. The order of the loads matters: TryDrain sets draining
+// before it decrements drainTries.
 func (n *Node) mayStop() bool { return n.drainTries.Load() > 0 || n.draining.Load() }
 
-// checkSpare returns ErrNeeded, with the reason, unless the others can do without this node.
+// checkSpare returns ErrNeeded, with the reason, unless a majority of the voters is ready without this node.
 func (n *Node) checkSpare(ctx context.Context) error {
 	var others []string
 	votes := false
@@ -71,8 +70,8 @@ func (n *Node) checkSpare(ctx context.Context) error {
 	return nil
 }
 
-// whyUnfit is why a member cannot be counted on; empty if it can. It asks anew: what the
-// pings have heard may be from before this node called itself draining.
+// whyUnfit returns why a member does not count toward the remaining quorum, or "" if it does. It sends a new ping,
+// because earlier responses may predate this node's report that it is draining.
 func (n *Node) whyUnfit(ctx context.Context, name string) string {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()

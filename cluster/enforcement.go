@@ -7,17 +7,17 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// enforceVersion is the state version from which access can be enforced.
+// enforceVersion is the first state version that supports enforcing access control.
 const enforceVersion = 3
 
-// Enforcement tells what it would mean to set access to enforce.
+// Enforcement describes the consequences of changing the access setting to enforce.
 type Enforcement struct {
 	raftfsm.Enforcement
 	HasUsers  bool
-	Obstacles []string // why the members cannot do it yet
+	Obstacles []string // reasons why the members cannot enforce access yet
 }
 
-// Enforcement looks at a state that has all that was acknowledged before the call.
+// Enforcement previews enforcing access, on a state that includes every write acknowledged before the call.
 func (n *Node) Enforcement(ctx context.Context) (e Enforcement, err error) {
 	if err := n.CatchUp(ctx); err != nil {
 		return e, err
@@ -29,8 +29,8 @@ func (n *Node) Enforcement(ctx context.Context) (e Enforcement, err error) {
 	return e, nil
 }
 
-// obstaclesToEnforce wants the version in force on every member, not just known: the commands of
-// one that is still at an older version do not say that nobody has verified them.
+// obstaclesToEnforce returns why access cannot be enforced yet. enforceVersion must be active on every member, not just
+// supported: a member at an older version does not mark its commands as unverified.
 func (m *members) obstaclesToEnforce(inForce uint32) (obstacles []string) {
 	if inForce < enforceVersion {
 		obstacles = append(obstacles, fmt.Sprintf("the cluster is at state version %d and version %d is required: upgrade all members and set state-version-limit to 0",

@@ -13,50 +13,45 @@ import (
 	"holdfast.internal/wal"
 )
 
-// ErrNoLeader says that no leader took the command before the deadline, or that
-// the node is closing. Nothing was done, and nothing will be: it is safe to try
-// again.
+// ErrNoLeader means that no leader accepted the command before the deadline, or that the node is closing. The command
+// was not and will not be executed, so it is safe to retry.
 var ErrNoLeader = errors.New("no leader")
 
-// retryableError matches ErrNoLeader, whose guarantees it has, but reports only its real cause.
+// retryableError matches ErrNoLeader and is equally safe to retry, but its message shows only the real cause.
 type retryableError struct{ error }
 
 func (e retryableError) Unwrap() []error { return []error{ErrNoLeader, e.error} }
 
-// ErrOutcomeUnknown says that the command was handed to raft, here or at another
-// member, but that no answer came before the deadline or, for a node that is alone,
-// the end of the leadership. It may have been done, may yet be done, or may never
-// be.
+// ErrOutcomeUnknown means that the command was passed to Raft, on this node or another, but no result arrived before
+// the deadline or, on a single node, before leadership ended. The command may have been executed, may still be, or may
+// never be.
 var ErrOutcomeUnknown = errors.New("outcome unknown")
 
-// ErrOverloaded says that a command that makes the state grow was held back
-// until its deadline, because of a limit (proposals waiting, bodies not yet in
-// a snapshot, memory, disk reserve). Nothing was done.
+// ErrOverloaded means that backpressure held a state-growing command until its deadline, because of a limit on waiting
+// proposals, unsaved bodies, memory or disk space. The command was not executed.
 var ErrOverloaded = errors.New("overloaded")
 
-// ErrRestore says that the newest snapshot could not be restored.
+// ErrRestore means that the newest snapshot could not be restored.
 var ErrRestore = errors.New("restore failed")
 
-// lostDataAdvice ends the message of a member that does not start on damaged data.
+// lostDataAdvice returns the operator advice for a member that cannot start because its data is damaged.
 func lostDataAdvice(t peer.Target) string {
 	return "if the other members still have a quorum, you can replace this node: " + replaceAdvice(t)
 }
 
-// Exit codes of `holdfast serve` for what ends a node. 0 is a clean end and 2 a
-// usage error.
+// Exit codes of `holdfast serve` for fatal errors. 0 is a clean shutdown and 2 is a usage error.
 const (
-	ExitCorrupt   = 3  // the log or a snapshot is damaged: refuses to start
+	ExitCorrupt   = 3  // the log or a snapshot is damaged
 	ExitLogError  = 4  // a write or fsync of the log, or of the vote, failed
-	ExitStall     = 5  // a write of the log or of the vote hangs, or the state machine does
+	ExitStall     = 5  // a write of the log or the vote hangs, or the state machine is stuck
 	ExitNoSpace   = 6  // the disk is full
 	ExitIdentity  = 7  // another node's data directory, another version's format, or a missing master key
-	ExitDigest    = 8  // this node's state differs from all others'
+	ExitDigest    = 8  // this node's state differs from the majority's
 	ExitRestore   = 9  // a snapshot could not be restored
-	ExitCommitted = 10 // entries that this node knew as committed are gone, or would be cut
+	ExitCommitted = 10 // entries that this node knew to be committed are missing or would be overwritten
 )
 
-// ExitCode is the exit code for an error of Start, and 1 for one without a code
-// of its own.
+// ExitCode returns the exit code for an error from Start, or 1 if the error has no specific code.
 func ExitCode(err error) int {
 	switch {
 	case err == nil:
@@ -77,8 +72,8 @@ func ExitCode(err error) int {
 	return 1
 }
 
-// logErrorCode is the exit code for an error of the log or of another write without
-// which the node cannot go on.
+// logErrorCode returns the exit code for a failed write to the log or to another store that the node cannot run
+// without.
 func logErrorCode(err error) int {
 	if code := ExitCode(err); code != 1 {
 		return code
@@ -86,9 +81,8 @@ func logErrorCode(err error) int {
 	return ExitLogError
 }
 
-// notApplied reports whether err, of a proposal, proves that the command is not
-// and will not be in the log. Every other error of raft leaves that open: the
-// bytes may be on disk and be committed later.
+// notApplied reports whether a proposal's error proves that the command is not and will not be in the log. After any
+// other Raft error, the entry may be on disk and be committed later.
 func notApplied(err error) bool {
 	return errors.Is(err, raft.ErrNotLeader) ||
 		errors.Is(err, raft.ErrLeadershipTransferInProgress) ||

@@ -19,9 +19,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// newRaft calls start, which is raft.NewRaft with these stores. That panics when
-// it cannot write the term, or over an entry that it cannot read; the latter
-// becomes ErrCorrupt.
+// newRaft calls start, which runs raft.NewRaft on these stores, and converts its panics to errors. NewRaft panics if it
+// cannot write the term or read an entry; the latter becomes wal.ErrCorrupt.
 func newRaft(log *haltingLog, stable *haltingStable, start func() (*raft.Raft, error)) (r *raft.Raft, err error) {
 	defer func() {
 		p := recover()
@@ -40,12 +39,11 @@ func newRaft(log *haltingLog, stable *haltingStable, start func() (*raft.Raft, e
 	return r, err
 }
 
-// haltingLog is the log as raft knows it. Raft panics when it cannot read an
-// entry to apply, and would end the process with the code of a usage error before
-// the watchdog, which the log has told, can end it with the right one.
+// haltingLog wraps Raft's log store and blocks forever after a read error. Raft would otherwise panic, and exit with
+// the code of a usage error before the watchdog, which the log has notified, can exit with the right code.
 type haltingLog struct {
 	raft.LogStore
-	running atomic.Bool // raft has started, and so has, or will at once, the watchdog
+	running atomic.Bool // Raft has started, so the watchdog is running or about to
 }
 
 // GetLog implements raft.LogStore. It does not return when the log has failed.
@@ -63,18 +61,17 @@ func (l *haltingLog) IsMonotonic() bool {
 	return ok && inner.IsMonotonic()
 }
 
-// haltingStable is the stable store as raft knows it. Raft panics when it cannot
-// write a term, and goes on when it cannot write a vote; but after a failed write
-// nobody knows what is on the disk. A term that decreases is a failed write too:
-// the node could vote twice in one term.
+// haltingStable wraps Raft's stable store and halts the node after any failed write, because the contents of the disk
+// are then unknown. Raft itself panics if it cannot write a term, and continues if it cannot write a vote. A decreasing
+// term also counts as a failed write, because the node could vote twice in one term.
 type haltingStable struct {
 	raft.StableStore
 	elapsed func() time.Duration
-	running atomic.Bool // as in haltingLog
+	running atomic.Bool // Raft has started, so a failed write blocks instead of returning
 	failed  func(error)
-	first   atomic.Pointer[error] // the first error of a write
-	began   atomic.Int64          // the write that runs, by elapsed, ns; 0: none runs
-	term    atomic.Uint64         // stored last; raft stores it again when it starts
+	first   atomic.Pointer[error] // first write error
+	began   atomic.Int64          // start of the write in progress, in ns on the elapsed clock; 0 if none
+	term    atomic.Uint64         // last term stored; Raft stores the term again at startup
 }
 
 // Set implements raft.StableStore. It does not return when a write has failed.
@@ -82,7 +79,7 @@ func (s *haltingStable) Set(key, value []byte) error {
 	return s.write(func() error { return s.StableStore.Set(key, value) })
 }
 
-// SetUint64 implements raft.StableStore, as Set.
+// SetUint64 implements raft.StableStore. Like Set, it does not return when a write has failed.
 func (s *haltingStable) SetUint64(key []byte, value uint64) error {
 	if bytes.Equal(key, store.KeyCurrentTerm) {
 		return s.write(func() error { return s.setTerm(value) })
@@ -90,7 +87,7 @@ func (s *haltingStable) SetUint64(key []byte, value uint64) error {
 	return s.write(func() error { return s.StableStore.SetUint64(key, value) })
 }
 
-// setTerm is called by one goroutine at a time, since raft gets no heartbeat handler.
+// setTerm stores a term unless it would decrease. Calls never overlap, because Raft's heartbeat fast path is disabled.
 func (s *haltingStable) setTerm(term uint64) error {
 	if stored := s.term.Load(); term < stored {
 		return fmt.Errorf("store term %d: the term is already %d and must not decrease", term, stored)
@@ -102,7 +99,7 @@ func (s *haltingStable) setTerm(term uint64) error {
 	return nil
 }
 
-// busy is how long the write that runs now has been running.
+// busy returns how long the current write has been running, or 0 if there is none.
 func (s *haltingStable) busy() time.Duration {
 	began := time.Duration(s.began.Load())
 	if began == 0 {
@@ -126,10 +123,9 @@ func (s *haltingStable) write(write func() error) error {
 	select {}
 }
 
-// raftMachine is the machine as raft knows it. It measures for how long each
-// snapshot keeps commands waiting, and ends the process over entries that cannot
-// be applied, as the watchdog does it, and over a snapshot that was installed and
-// cannot be restored: raft would go on, with a state that is not that of its log.
+// raftMachine wraps the state machine for Raft. It measures how long each snapshot blocks commands. It exits the
+// process, as the watchdog does, if an entry cannot be applied or an installed snapshot cannot be restored: Raft would
+// otherwise continue with a state that does not match its log.
 type raftMachine struct {
 	*raftfsm.Machine
 	committed *store.Committed
@@ -137,23 +133,23 @@ type raftMachine struct {
 	elapsed   func() time.Duration
 	failed    func(error)
 	fatal     func(code int, err error)
-	refused   error        // of the last Restore before raft had started, whose caller logs it only
-	running   atomic.Bool  // raft has started: it returns an error of Restore no more
-	last      atomic.Int64 // ns
-	most      atomic.Int64 // ns
+	refused   error        // error of the last Restore during startup, which Raft only logs
+	running   atomic.Bool  // Raft has started, so a failed Restore is fatal
+	last      atomic.Int64 // pause caused by the latest snapshot, in ns
+	most      atomic.Int64 // longest pause caused by a snapshot, in ns
 
 	snapshotTimer snapshotTimer
 
 	calls      atomic.Uint64 // counts the start and the end of each call from raft, so it is odd during one
-	restoring  atomic.Bool   // that call is Restore
+	restoring  atomic.Bool   // a call of Restore is in progress
 	restored   atomic.Pointer[restoredSnapshot]
 	membership appliedMembership
-	// awaitDurable waits for the sync of an entry, which raft does not (package overlap).
+	// awaitDurable waits until an entry is fsynced locally, which Raft does not wait for (see package overlap).
 	awaitDurable func(index uint64) error
 }
 
-// ApplyBatch implements raft.BatchingFSM. It does not return when the machine
-// panics or the entries cannot be synced: nothing may be answered after it.
+// ApplyBatch implements raft.BatchingFSM. If the state machine panics or the entries cannot be fsynced, it never
+// returns, so that nothing more is acknowledged.
 func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 	m.calls.Add(1)
 	defer m.calls.Add(1)
@@ -179,7 +175,7 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 	failpoint.Pass(failpoint.BeforeApply)
 	applied := m.Machine.ApplyBatch(entries)
 	failpoint.Pass(failpoint.AfterApply)
-	if err := m.committed.SetMark(m.History().Mark()); err != nil { // before an answer leaves
+	if err := m.committed.SetMark(m.History().Mark()); err != nil { // must be recorded before any response is sent
 		m.failed(err)
 		select {}
 	}
@@ -210,8 +206,8 @@ func (m *raftMachine) Restore(source io.ReadCloser) error {
 	return err
 }
 
-// Snapshot implements raft.FSM: the pause is from the wait for the machine's lock
-// to the end of the copy.
+// Snapshot implements raft.FSM. It records the pause, which includes waiting for the state machine's lock and copying
+// the state.
 func (m *raftMachine) Snapshot() (raft.FSMSnapshot, error) {
 	m.calls.Add(1)
 	defer m.calls.Add(1)
@@ -219,7 +215,7 @@ func (m *raftMachine) Snapshot() (raft.FSMSnapshot, error) {
 	s, err := m.Machine.Snapshot()
 	took := int64(m.elapsed() - began)
 	m.last.Store(took)
-	m.most.Store(max(m.most.Load(), took)) // raft takes one at a time
+	m.most.Store(max(m.most.Load(), took)) // no race: Raft takes one snapshot at a time
 	return s, err
 }
 

@@ -13,32 +13,32 @@ import (
 	"holdfast.internal/wal"
 )
 
-// A request to the leader:
+// forwardFormat is the first byte of requests between a client's node and the leader:
 //
 //	proposal = format 1 · flags · ms left · operation
-//	receive  = format 1 · flags · ms left · wait · ms waited · number of the wait · operation
-//	turn     = format 1 · news · number of the wait · number that is not in use any more
+//	receive  = format 1 · flags · ms left · wait · ms waited · wait ID · operation
+//	turn     = format 1 · newsKind · wait ID · operation number that is no longer in use
 //	contents = format 1 · outcome · length of the account · account · queue name
 //
-// and what is answered:
+// The responses are:
 //
 //	proposal, receive = status · (outcome · contents | size of the contents · outcome | name of the leader | text)
 //	contents          = the same
 //	turn              = alive · operation
 //
-// Integers are varints, flags, news and alive are bytes, the operation is that of a
-// log entry; that of a turn has no command.
+// Integers are varints; flags, newsKind and alive are single bytes. An operation is encoded as in a log entry, and has
+// no command in a turn response.
 const forwardFormat = 1
 
-// The flags of a request.
+// Flags of a forwarded request.
 const (
-	flagGrows  = 1 << iota // the command makes the state larger: admission may hold it back
-	flagAgain              // it may have been executed
-	flagRelay              // a member that does not lead passes it on to the leader
-	flagReload             // large contents may be left out of the answer to a receive
+	flagGrows  = 1 << iota // the command grows the state, so it is subject to backpressure
+	flagAgain              // an earlier attempt may have executed the command
+	flagRelay              // a receiver that is not the leader should relay the request to the leader
+	flagReload             // the response to a receive may omit large bodies
 )
 
-// callStatus is the first byte of an answer.
+// callStatus is the first byte of the response to a forwarded request.
 type callStatus byte
 
 const (
@@ -47,16 +47,16 @@ const (
 	statusNotApplied                       // not executed in time
 	statusUnknown                          // may have been executed
 	statusOverloaded                       // not executed: ErrOverloaded
-	statusFault                            // a text follows
-	statusNeedsLog                         // of a question: raftfsm.ErrNeedsLog
-	statusOmitted                          // of a receive with flagReload: the size of its contents and its outcome follow
+	statusFault                            // internal error; its text follows
+	statusNeedsLog                         // reads only: raftfsm.ErrNeedsLog
+	statusOmitted                          // receives with flagReload only: the size of the omitted bodies and the outcome follow
 )
 
 var errForward = errors.New("malformed request or response")
 
-// proposalCall is what a request says beside the operation.
+// proposalCall is the header of a forwarded request.
 type proposalCall struct {
-	left   time.Duration // until its caller gives up
+	left   time.Duration // time until the request's deadline
 	grows  bool
 	again  bool
 	relay  bool
@@ -85,12 +85,12 @@ func appendProposal(dst []byte, c proposalCall, o raftfsm.Origin, command []byte
 	return raftfsm.AppendOperation(dst, o, command)
 }
 
-// receiveCall is what the request of a receive says beside the operation.
+// receiveCall is the header of a forwarded receive.
 type receiveCall struct {
 	proposalCall
-	wait   time.Duration // negative: the queue's own
-	waited time.Duration // of it
-	id     uint64        // of the wait, at the caller
+	wait   time.Duration // long-poll wait time; negative selects the queue's default
+	waited time.Duration // part of the wait time that has already passed
+	id     uint64        // wait ID on the calling node
 }
 
 func appendReceive(dst []byte, c receiveCall, o raftfsm.Origin, command []byte) []byte {
@@ -147,7 +147,7 @@ func (r *callReader) millis() time.Duration {
 	return time.Duration(min(r.number(), longest)) * time.Millisecond
 }
 
-// head reads what all requests begin with.
+// head reads the header that proposals and receives share.
 func (r *callReader) head() (c proposalCall) {
 	if r.byte() != forwardFormat {
 		r.data, r.bad = nil, true
@@ -159,7 +159,7 @@ func (r *callReader) head() (c proposalCall) {
 	return c
 }
 
-// operation reads the rest.
+// operation decodes the rest of the request as an operation.
 func (r *callReader) operation() (raftfsm.Operation, error) {
 	if r.bad {
 		return raftfsm.Operation{}, errForward
@@ -167,7 +167,7 @@ func (r *callReader) operation() (raftfsm.Operation, error) {
 	return raftfsm.DecodeOperation(r.data)
 }
 
-// handleProposal is the peer.Handler of proposals.
+// handleProposal is the peer.Handler for forwarded commands.
 func (g *gateway) handleProposal(ctx context.Context, from string, request []byte) []byte {
 	r := callReader{data: request}
 	call := r.head()
@@ -183,7 +183,7 @@ func (g *gateway) handleProposal(ctx context.Context, from string, request []byt
 		return g.notLeader()
 	}
 	p := g.group.groupCommitter.take()
-	p.command, p.origin = op.Command, op.Origin // the request is ours to keep
+	p.command, p.origin = op.Command, op.Origin // no copy needed: the handler owns the request buffer
 	p.expired.Reset(call.left)
 	if call.grows {
 		size := int64(len(p.command)) + commandOverhead
@@ -201,8 +201,8 @@ func (g *gateway) handleProposal(ctx context.Context, from string, request []byt
 	return response
 }
 
-// respond encodes what came of an operation. A leader that has lost the leadership
-// says who has it.
+// respond encodes the result of a forwarded operation. If this node has lost leadership, the response names the new
+// leader.
 func (g *gateway) respond(o *raftfsm.Outcome, err error) []byte {
 	if errors.Is(err, ErrNoLeader) || errors.Is(err, line.ErrMoved) {
 		return g.notLeader()
@@ -234,9 +234,8 @@ func (g *gateway) respond(o *raftfsm.Outcome, err error) []byte {
 	return b
 }
 
-// notLeader says that this node does not lead, and who does by the word of raft. The
-// word of others about it, in the reign, may be of the time before: whoever follows
-// that to a leader that is cut off waits for nothing.
+// notLeader returns a statusNotLeader response with the leader that the local Raft knows. It does not use the tenure's
+// leader, which may come from other members' stale reports and could send the caller to a partitioned node.
 func (g *gateway) notLeader() []byte {
 	response := []byte{byte(statusNotLeader)}
 	if leader, _, known := g.leader(); known && leader.Name != g.node {
@@ -257,9 +256,8 @@ func errorResponse(err error) []byte {
 	return append([]byte{byte(statusFault)}, err.Error()...)
 }
 
-// readResponse is what the leader has answered. The error is nil, ErrNoLeader, with
-// the name of the leader if the other node knows it, ErrOutcomeUnknown,
-// ErrOverloaded, or a fault.
+// readResponse decodes the response to a forwarded request. The error is nil, ErrNoLeader (with a leader hint if the
+// other node has one), ErrOutcomeUnknown, ErrOverloaded or an internal error.
 func (g *gateway) readResponse(b []byte) (o raftfsm.Outcome, leader string, err error) {
 	if len(b) == 0 {
 		return o, "", errForward

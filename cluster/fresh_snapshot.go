@@ -13,11 +13,10 @@ import (
 	"holdfast.internal/internal/cluster/raftguard"
 )
 
-// CatchUp waits until this node has applied all that any member acknowledged before the
-// call. The error is that of Do.
+// CatchUp waits until this node has applied every write that any member acknowledged before the call. It fails like Do.
 //
-// It costs an entry, which also brings the time of the state up to now, and lets raft take
-// a snapshot although the members have just changed.
+// It commits one entry, which also advances the state's time and lets Raft take a snapshot right after a membership
+// change.
 func (n *Node) CatchUp(ctx context.Context) error {
 	outcome, err := n.Do(ctx, n.tickCommand())
 	if err != nil {
@@ -28,8 +27,8 @@ func (n *Node) CatchUp(ctx context.Context) error {
 	return n.awaitApplied(ctx, outcome.Index)
 }
 
-// OpenSnapshot takes a snapshot that has all that any member acknowledged before the call,
-// and opens it as wal.Snapshots.Open does. Its files stay until the reader is closed.
+// OpenSnapshot takes a snapshot with every write that any member acknowledged before the call, and opens it like
+// wal.Snapshots.Open. The snapshot's files are kept until the reader is closed.
 func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	if err := n.CatchUp(ctx); err != nil {
 		return nil, nil, err
@@ -52,7 +51,7 @@ func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadClo
 			return nil, nil, err
 		}
 		meta, r, err := snapshots.Open(newest.ID)
-		if !errors.Is(err, fs.ErrNotExist) { // else a newer one has just replaced it
+		if !errors.Is(err, fs.ErrNotExist) { // ErrNotExist means that a newer snapshot has just replaced this one
 			return meta, r, err
 		}
 	}
@@ -60,7 +59,7 @@ func (n *Node) OpenSnapshot(ctx context.Context) (*raft.SnapshotMeta, io.ReadClo
 
 // snapshotNow takes a snapshot, whether one is due or not.
 func (n *Node) snapshotNow() error {
-	// What a snapshot writes is in the heap. If it filled the disk, the log would end the node.
+	// Everything that a snapshot writes is in the heap. If it filled the disk, the next log write would stop the node.
 	if r := n.gauges.read(); r.lowDisk && r.free < r.heap+n.stores.Bodies.Pending()+n.knownDamage().Bytes {
 		return fmt.Errorf("take snapshot: the disk of this node has only %d MiB free", r.free>>20)
 	}

@@ -15,9 +15,26 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// gateway is how the clients of a member reach the leader, wherever it is. An
-// operation has a number in the node's session, and is sent again under that
-// number until its answer arrives: it is executed at most once.
+// gateway routes the requests of a member's clients to the leader, whether that is this node or another, and retries
+// them across leader changes without executing any twice.
+//
+// The node opens a replicated session (keepSession), and each operation takes the next number in it. The state machine
+// stores the outcome under that number, and returns it if the number arrives again. An attempt is canceled when the
+// tenure ends, because a call to a paused or partitioned leader would hang for seconds, and is then resent. A node that
+// cannot reach the leader sends through one other member (relay).
+//
+// Invariants:
+//
+//   - An operation keeps its number until it has a response or proof that it was not executed. Of the transport errors,
+//     only peer.ErrNotSent is such a proof.
+//   - The number is acknowledged when the operation ends, even without a response. Acknowledgments are piggybacked on
+//     later operations; once one is applied, the outcome is freed and a late copy is rejected.
+//   - At its deadline, an operation fails with ErrOutcomeUnknown if any attempt may have executed, and otherwise with
+//     ErrNoLeader or ErrOverloaded.
+//   - If the session expires, the node opens a new one. Operations that may have executed fail with ErrOutcomeUnknown,
+//     and the others take new numbers.
+//
+// gateway.mu, session.mu and waits.mu are leaf locks, and none is held during a peer call.
 type gateway struct {
 	node    string
 	group   *group
@@ -26,8 +43,8 @@ type gateway struct {
 	members *members
 	port    *peer.Port
 	elapsed func() time.Duration
-	leader  func() (leader peer.Target, term uint64, known bool) // by the word of raft
-	version func() uint32                                        // in which outcomes are written
+	leader  func() (leader peer.Target, term uint64, known bool) // returns the leader that the local Raft knows
+	version func() uint32                                        // returns the state version in which outcomes are encoded
 
 	services *raftfsm.Registry
 	log      *slog.Logger
@@ -35,21 +52,20 @@ type gateway struct {
 	tenure atomic.Pointer[tenure]
 	waits  waits
 	reads  chan *forwardedRead
-	calls  sync.Pool // of *[]byte: requests
+	calls  sync.Pool // pool of *[]byte for encoding requests
 
 	mu      sync.Mutex
-	opened  *session      // nil: there is none yet, or any more
+	opened  *session      // current session; nil while none is open
 	renewed chan struct{} // closed when opened changes
 
-	drained chan struct{} // closed: no receive waits any more
+	drained chan struct{} // closed when the node drains, after which no receive may wait
 	drain   func()
 }
 
-// tenure is a time in which this node knows the same leader, and the same way to it,
-// or none.
+// tenure lasts while the leader, and this node's route to it, stay the same. The leader may be unknown.
 type tenure struct {
 	route
-	ctx context.Context // ends with the reign
+	ctx context.Context // canceled when the tenure ends
 	end context.CancelFunc
 }
 
@@ -73,7 +89,7 @@ func newTenure(ctx context.Context, way route) *tenure {
 	return r
 }
 
-// handle answers the other members. It is called before they are served.
+// handle registers the gateway's peer handlers. It must be called before the peer port serves requests.
 func (g *gateway) handle() {
 	g.port.Handle(peer.MethodPropose, g.handleProposal)
 	g.port.Handle(peer.MethodReceive, g.handleReceive)
@@ -83,7 +99,7 @@ func (g *gateway) handle() {
 	g.port.Handle(peer.MethodTerm, g.handleTerm)
 }
 
-// loops are what has to run for the gateway to work.
+// loops returns the background loops that must run for the gateway to work.
 func (g *gateway) loops() []func(context.Context) {
 	loops := []func(context.Context){g.follow, g.keepSession, g.pollTerms}
 	for range readLanes {
@@ -92,9 +108,9 @@ func (g *gateway) loops() []func(context.Context) {
 	return loops
 }
 
-// follow keeps track of who leads, and how to reach it, until ctx is done.
+// follow starts a new tenure whenever the leader or the route to it changes, until ctx is done.
 func (g *gateway) follow(ctx context.Context) {
-	looks := time.NewTicker(pingEvery) // for what the pongs of others say
+	looks := time.NewTicker(pingEvery) // ping responses can also change the route
 	defer looks.Stop()
 	detour := detour{log: g.log}
 	for ctx.Err() == nil {
@@ -114,8 +130,7 @@ func (g *gateway) follow(ctx context.Context) {
 	g.tenure.Load().end()
 }
 
-// keepSession opens a session, and another one when that has ended, until ctx is
-// done.
+// keepSession opens a session, and a new one whenever it expires, until ctx is done.
 func (g *gateway) keepSession(ctx context.Context) {
 	for ctx.Err() == nil && !g.group.isRemoved() {
 		if have, renewed := g.current(); have != nil {
@@ -137,7 +152,7 @@ func (g *gateway) keepSession(ctx context.Context) {
 	}
 }
 
-// replace makes next the session if it is still the one it was.
+// replace sets the current session to next, provided that it is still before.
 func (g *gateway) replace(before, next *session) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -149,22 +164,21 @@ func (g *gateway) replace(before, next *session) {
 	g.renewed = make(chan struct{})
 }
 
-// current is the session; nil while there is none, and a channel that is closed
-// when that changes.
+// current returns the open session, or nil, and a channel that is closed when the session changes.
 func (g *gateway) current() (*session, <-chan struct{}) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.opened, g.renewed
 }
 
-// ready reports whether operations can be numbered.
+// ready reports whether a session is open.
 func (g *gateway) ready() bool {
 	s, _ := g.current()
 	return s != nil
 }
 
-// run has a command executed by the leader, in a session or, if that is nil, in the node's. Its
-// time counts from began.
+// run has the leader execute a command in session s, or in the node's current session if s is nil. The request timeout
+// counts from began.
 func (g *gateway) run(ctx context.Context, s *session, c raftfsm.Command, bodies [][]byte, began time.Duration) (raftfsm.Outcome, error) {
 	if ctx.Err() != nil {
 		return raftfsm.Outcome{}, ErrNoLeader

@@ -15,46 +15,45 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// gaugeEvery is how often disk and memory are looked at: less often, and what comes
-// between two looks could fill a small disk behind its reserve.
+// gaugeEvery is how often disk space and memory are sampled. With a longer interval, the writes between two samples
+// could use up the reserve of a small disk.
 const gaugeEvery = 100 * time.Millisecond
 
-// gauges looks at what the node may be short of, at short intervals, and tells
-// admission. Its goroutine may hang with the disk.
+// gauges samples disk space and memory, and reports shortages to admission. Its goroutine may block if the disk hangs.
 type gauges struct {
-	free      func() (int64, error)      // bytes of the disk; nil: in memory
-	stored    func() (log, bodies int64) // bytes on it
+	free      func() (int64, error)      // returns the free disk space in bytes; nil if the stores are in memory
+	stored    func() (log, bodies int64) // returns the bytes on disk
 	elapsed   func() time.Duration
-	memory    int64 // limit of the state in bytes
-	reserve   int64 // of the disk in bytes
+	memory    int64 // memory limit for the state, in bytes
+	reserve   int64 // disk reserve, in bytes
 	admission *admission
 	machine   *raftfsm.Machine
 	log       *slog.Logger
-	// majority reports whether the disks of a majority are short, given this node's.
+	// majority reports whether isShort holds for the disks of a majority of the voters; own is this node's disk.
 	majority func(own diskState, isShort func(diskState) bool) bool
-	// scarce hears at each look whether this node's disk is below its reserve.
+	// scarce is called after each sample with whether this node's disk is below its reserve.
 	scarce func(low bool)
 
-	looking                    sync.Mutex // held by look
+	looking                    sync.Mutex // serializes calls of look
 	diskWarning, memoryWarning warning
 	state                      stateMemory
 
 	mu     sync.Mutex
 	latest reading
-	panics uint64 // that were logged
+	panics uint64 // the state machine's panic count when a panic was last logged
 }
 
-// reading is one look.
+// reading is one sample of disk space and memory.
 type reading struct {
 	free     int64 // bytes of disk that the node may use
 	stored   int64 // bytes of log and bodies on the disk
-	bodies   int64 // of those, the bodies
+	bodies   int64 // part of stored that is bodies
 	nearDisk bool
 	lowDisk  bool
-	broken   bool // the file system does not answer
+	broken   bool // the query for free space failed
 	heap     int64
 	fullHeap bool
-	near     []string // of WarnedLimits
+	near     []string // the WarnedLimits whose warning is active
 }
 
 func (g *gauges) run(ctx context.Context) {
@@ -63,7 +62,7 @@ func (g *gauges) run(ctx context.Context) {
 	}
 }
 
-// look takes a reading, and logs what changed.
+// look takes a sample, updates backpressure and logs any changes.
 func (g *gauges) look() {
 	g.looking.Lock()
 	defer g.looking.Unlock()
@@ -89,16 +88,16 @@ func (g *gauges) look() {
 }
 
 const (
-	// acceptedMemoryShare is the part of the memory limit that messages, or unsaved bodies, may take,
-	// however full the memory is, before accepted work waits for them.
+	// Even when memory is full, already accepted work waits only once messages or unsaved bodies take
+	// 1/acceptedMemoryShare of the memory limit.
 	acceptedMemoryShare = 8
-	// maxAcceptedDisk is how far accepted work may go into a reserve of more than twice as much.
+	// maxAcceptedDisk caps the bytes of the disk reserve that already accepted work may use, which is otherwise half.
 	maxAcceptedDisk = 1 << 30
 )
 
 // diskState is what a member reports of its disk. Its sizes are in bytes.
 type diskState struct {
-	low           bool // below the reserve, or not answering
+	low           bool // free space is below the reserve, or cannot be determined
 	free, reserve int64
 }
 
@@ -108,12 +107,12 @@ func (d diskState) isExhausted() bool {
 	return d.low && (d.free == 0 || d.free < d.reserve-min(d.reserve/2, maxAcceptedDisk))
 }
 
-// shortage decides what must wait.
+// shortage decides which work must wait, given a reading.
 //
-// Accepted work can be what fills the node: events hold memory and disk space until their fan-out
-// ends, and schedules until they fire. So it continues into half of the disk's reserve, and waits for
-// memory only while consumers or a snapshot can free a good part of it. Once a snapshot is
-// overdue, it waits before new work would have to, so that one large fan-out does not stop all sends.
+// Already accepted work can itself be what fills the node: events hold memory and disk space until their fan-out ends,
+// and schedules until they fire. It may therefore use half of the disk reserve, and waits for memory only while
+// consumers or a snapshot can free a substantial amount. Once a snapshot is overdue, accepted work waits earlier than
+// new work, so that one large fan-out cannot block all sends.
 func (g *gauges) shortage(r reading) shortage {
 	own := diskState{r.lowDisk, r.free, g.reserve}
 	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: max(bodiesForSnapshot(g.memory)/2*3, snapshotScarceBytes)}
@@ -156,7 +155,7 @@ func (g *gauges) read() reading {
 	return g.latest
 }
 
-// freeSpaceOf returns what asks for the free bytes of dir's disk; nil without a dir.
+// freeSpaceOf returns a function that reports the free bytes on dir's file system, or nil if dir is empty.
 func freeSpaceOf(dir string) func() (int64, error) {
 	if dir == "" {
 		return nil
@@ -167,7 +166,7 @@ func freeSpaceOf(dir string) func() (int64, error) {
 	}
 }
 
-// residentMemory is the memory of this process in bytes; 0 if it is not known.
+// residentMemory returns the resident set size of this process in bytes, or 0 if it is unknown.
 func residentMemory() int64 {
 	data, err := os.ReadFile("/proc/self/statm")
 	if err != nil {

@@ -18,63 +18,60 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// raftTimeout is the heartbeat and the election timeout and the leader's lease:
-// a new leader is there 0.7 s after the old one died (median), 0.93 s at most.
+// raftTimeout is Raft's heartbeat timeout, election timeout and leader lease timeout. With it, failover after a leader
+// crash takes 0.7 s (median) and at most 0.93 s.
 const raftTimeout = 300 * time.Millisecond
 
-// ephemeralTimeout is the least that raft allows. A new node waits for one to two heartbeat
-// timeouts before it elects itself, and the lease may not be longer than one.
+// ephemeralTimeout is the shortest timeout that Raft allows. A new node waits one to two heartbeat timeouts before it
+// elects itself, and the lease timeout must not exceed the heartbeat timeout.
 const ephemeralTimeout = 5 * time.Millisecond
 
 const (
-	// retryEvery is the pause before a command that met no leader is proposed
-	// again.
+	// retryEvery is the pause before retrying a command that found no leader.
 	retryEvery = 20 * time.Millisecond
 
-	// bootstrapTimeout is how long a new leader tries to seed the state of a new
-	// cluster before it looks whether it still leads.
+	// bootstrapTimeout is how long a new leader tries to commit a new cluster's initial settings before it rechecks its
+	// leadership.
 	bootstrapTimeout = 2 * time.Second
 
-	// handOverTimeout bounds how long a leader that ends looks for another one.
+	// handOverTimeout bounds the leadership transfer of a node that is stopping.
 	handOverTimeout = time.Second
 )
 
-// group is one raft group of this node, with all that proposing to it needs.
-// This version has one group.
+// group is this node's Raft instance, with everything needed to propose to it. A node currently has exactly one group.
 type group struct {
 	groupConfig
-	guarded *raftMachine   // the machine as raft knows it
-	stable  *haltingStable // the same of the stable store
-	overlap *overlap.Log   // the log, which knows what of it is durable
+	guarded *raftMachine   // fail-stop wrapper of the state machine, passed to Raft
+	stable  *haltingStable // fail-stop wrapper of the stable store, passed to Raft
+	overlap *overlap.Log   // the log; tracks which entries are fsynced
 
-	openedWith raft.SnapshotMeta // the newest snapshot at the start
+	openedWith raft.SnapshotMeta // newest snapshot at startup
 
-	snapshotting chan struct{} // see raftguard.Config
+	snapshotting chan struct{} // semaphore held while a snapshot is taken or installed
 	resends      *raftguard.SnapshotBackoff
 
 	admission      *admission
 	groupCommitter *groupCommitter
 
 	raft     atomic.Pointer[raft.Raft] // replaced by reopen
-	asked    raftguard.Outstanding     // of raft, but for snapshots, which it always answers
-	reopened chan struct{}             // capacity 1: follow looks at the new raft
-	reopens  chan struct{}             // capacity 1: held by reopen and close, which wait for raft meanwhile
+	asked    raftguard.Outstanding     // unresolved Raft futures, except those of snapshots, which always resolve
+	reopened chan struct{}             // capacity 1; tells follow to switch to the new Raft instance
+	reopens  chan struct{}             // semaphore held by reopen and close while they wait for Raft
 
-	proposing atomic.Bool   // leads, and its clock goes on from that of the leader before
-	leading   atomic.Bool   // and serves: all of the terms before is applied, and there are settings
-	term      atomic.Uint64 // in which it leads, or did
-	changes   atomic.Uint64 // of leadership
-	transfers atomic.Uint64 // of leadership, that raft has begun and answered
-	compared  sync.Once     // the settings, with those given
+	proposing atomic.Bool   // this node leads, and has taken over cluster time from the previous leader
+	leading   atomic.Bool   // this node also serves: earlier terms are applied, and settings exist
+	term      atomic.Uint64 // latest term in which this node served as the leader
+	changes   atomic.Uint64 // number of leadership changes
+	transfers atomic.Uint64 // number of leadership transfers that Raft began and resolved
+	compared  sync.Once     // makes compareSettings log only once
 
-	// installed is how the last installation of a leader's snapshot ended; nil: there was none.
+	// installed is the result of the latest installation of a leader's snapshot, or nil if there was none.
 	installed atomic.Pointer[error]
 
 	news     sync.Mutex
-	turnover chan struct{} // closed when the leader known here changes
+	turnover chan struct{} // closed when the known leader changes; guarded by news
 }
 
-// groupConfig is what openGroup needs.
 type groupConfig struct {
 	id      raft.ServerID
 	stores  *store.Stores
@@ -82,34 +79,33 @@ type groupConfig struct {
 	machine *raftfsm.Machine
 	clock   *clock.Clock
 	elapsed func() time.Duration
-	failed  func(error)   // ends the process; does not block
-	timeout time.Duration // of a command
+	failed  func(error)   // exits the process; does not block
+	timeout time.Duration // request timeout for a command
 	log     *slog.Logger
 	// ephemeral and wrapFSM are as in Config.
 	ephemeral bool
 	wrapFSM   func(raft.BatchingFSM) raft.BatchingFSM
-	// transport makes what raft talks to the other members with. Raft closes it.
+	// transport creates the transport for a Raft instance, which closes it on shutdown.
 	transport func() raftguard.Transport
-	// breakLinks closes the connections to a member; nil if there is none.
+	// breakLinks closes the connections to a member. It is nil on a single node.
 	breakLinks func(raft.ServerAddress)
-	// lease, nil if the node is alone, tells how fresh its leadership is.
+	// lease tracks how recently a majority confirmed this node's leadership. It is nil on a single node.
 	lease *lease
-	// confirmations prove the leadership for questions.
+	// confirmations confirms leadership for linearizable reads.
 	confirmations *confirmations
-	// leads is told when this node begins to serve as the leader, or ends to.
+	// leads is called with true when this node starts serving as the leader, and with false when it stops.
 	leads func(bool)
-	// ask, which may be nil, has all other members tell anew how they are.
+	// ask pings all other members immediately. It may be nil.
 	ask func(context.Context)
-	// seed is what the settings are when the cluster forms.
+	// seed returns the initial settings for a new cluster.
 	seed func() raftfsm.Settings
 	// setCommand is Config.SetCommand.
 	setCommand func(raftfsm.NamedSetting) string
-	// fatal ends the process.
+	// fatal exits the process.
 	fatal func(code int, err error)
 }
 
-// openGroup starts raft on the stores. A group without members does nothing until
-// bootstrap names them.
+// openGroup starts Raft on the stores. A group without members is idle until bootstrap configures them.
 func openGroup(c groupConfig) (*group, error) {
 	newest, err := raftguard.NewestSnapshot(c.stores.Snapshots)
 	if err != nil {
@@ -143,7 +139,7 @@ func openGroup(c groupConfig) (*group, error) {
 	return g, nil
 }
 
-// openRaft starts a raft on the stores, with a transport of its own.
+// openRaft starts a Raft instance on the stores, with a new transport.
 func (g *group) openRaft() error {
 	if err := raftguard.RepairLog(g.stores.Log, g.stores.Snapshots); err != nil {
 		return err
@@ -161,7 +157,7 @@ func (g *group) openRaft() error {
 	})
 	if err != nil {
 		err = errors.Join(err, transport.Close())
-		_, damage := g.stores.Snapshots.List() // raft has logged both, but returns neither
+		_, damage := g.stores.Snapshots.List() // Raft logs errors from listing and restoring snapshots, but does not return them
 		return errors.Join(fmt.Errorf("open raft: %w: %w", ErrRestore, err), g.guarded.refused, damage)
 	}
 	r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
@@ -175,7 +171,7 @@ func (g *group) openRaft() error {
 	return nil
 }
 
-// guard puts a guard around a transport.
+// guard wraps a transport in the checks of package raftguard.
 func (g *group) guard(transport raftguard.Transport) *raftguard.Guard {
 	return raftguard.New(transport, raftguard.Config{
 		Log: g.stores.Log, Snapshots: g.stores.Snapshots,
@@ -207,8 +203,8 @@ func (g *group) takeSnapshot() error {
 	return err
 }
 
-// reopen ends raft and starts it anew on the same stores, which repair may change
-// in between. Commands in flight get ErrOutcomeUnknown.
+// reopen shuts Raft down, calls repair, which may change the stores, and starts a new Raft instance on them. Commands
+// in flight get ErrOutcomeUnknown.
 func (g *group) reopen(repair func() error) error {
 	g.reopens <- struct{}{}
 	defer func() { <-g.reopens }()
@@ -237,17 +233,17 @@ func (g *group) reopen(repair func() error) error {
 	return nil
 }
 
-// reopenOrExit is reopen, and makes the process exit if that fails.
+// reopenOrExit calls reopen, and exits the process if that fails.
 func (g *group) reopenOrExit(repair func() error) {
-	if err := g.reopen(repair); err != nil && !errors.Is(err, ErrNoLeader) { // it says that the node ends
+	if err := g.reopen(repair); err != nil && !errors.Is(err, ErrNoLeader) { // ErrNoLeader means that the node is closing
 		err = fmt.Errorf("reopen raft: %w", err)
 		g.fatal(ExitCode(err), err)
 	}
 }
 
-// rewindable makes sure that there is a snapshot: a raft that is opened begins
-// with the newest one, and without one it would apply the log to a state that has
-// it. Raft cannot be asked for it: stuck in a transfer, it refuses snapshots too.
+// rewindable ensures that a snapshot exists before Raft is reopened. A new Raft instance restores the newest snapshot;
+// without one, it would reapply the log to a state that already includes it. The snapshot is written directly, because
+// a Raft that is stuck in a transfer rejects snapshot requests too.
 func (g *group) rewindable() error {
 	newest, err := raftguard.NewestSnapshot(g.stores.Snapshots)
 	if err != nil || newest.Index > 0 || g.machine.AppliedIndex() == 0 {
@@ -259,8 +255,7 @@ func (g *group) rewindable() error {
 	return nil
 }
 
-// bootstrap names the first members of the group. Every one of them does it, with
-// the same list.
+// bootstrap writes the group's initial configuration. Every initial member calls it with the same list.
 func (g *group) bootstrap(voters []raft.Server) error {
 	for i := range voters {
 		voters[i].Suffrage = raft.Voter
@@ -271,8 +266,8 @@ func (g *group) bootstrap(voters []raft.Server) error {
 	return nil
 }
 
-// raftConfig is raft's configuration for this member. Snapshots have triggers
-// of our own: raft's counts entries, and entries are of very different size.
+// raftConfig returns this member's Raft configuration. Raft's snapshot trigger is effectively disabled in favor of
+// snapshotter, because it counts entries, and entries vary widely in size.
 func (g *group) raftConfig() *raft.Config {
 	c := raft.DefaultConfig()
 	c.LocalID = g.id
@@ -291,14 +286,13 @@ func (g *group) raftConfig() *raft.Config {
 	return c
 }
 
-// responseTimeout is how long raft may take, when the node ends, to answer what is in
-// flight. Then it loses its connections: a leader that reaches too few steps down,
-// and a follower stops to read a snapshot of a leader that is paused.
+// responseTimeout is how long a closing node lets Raft resolve the requests in flight before it cuts the peer
+// connections. That makes a leader without a quorum step down, and stops a follower from waiting for a paused leader's
+// snapshot.
 const responseTimeout = 700 * time.Millisecond
 
-// close refuses new commands, lets those in flight be answered, and ends raft,
-// which waits for a snapshot that is being written, and would wait for other
-// members, but that they are cut off.
+// close rejects new commands, waits for those in flight, and shuts Raft down. Raft's shutdown waits for any snapshot
+// that is being written. It would also wait for other members, so cutOff closes their connections first.
 func (g *group) close(cutOff func()) error {
 	g.leading.Store(false)
 	g.admission.close()
@@ -312,13 +306,13 @@ func (g *group) close(cutOff func()) error {
 	return g.raft.Load().Shutdown().Error()
 }
 
-// overlaps reports whether the entries that raft stores now are its own as the leader, to be
-// synced while they are replicated. A node that is alone has nothing to do meanwhile.
+// overlaps reports whether this node is a leader that fsyncs new entries in parallel with their replication. A single
+// node has no replication to overlap with.
 func (g *group) overlaps() bool {
 	r := g.raft.Load()
 	return r != nil && r.State() == raft.Leader && !g.members.alone()
 }
 
-// commitIndex is the newest entry that is known as committed, and is durable here. Raft's own
-// figure may be ahead of that, and must not leave the node (package overlap).
+// commitIndex returns the newest index that is both committed and fsynced on this node. Raft's own commit index may be
+// higher, and must not be sent to other nodes or clients (see package overlap).
 func (g *group) commitIndex() uint64 { return g.overlap.Durable(g.raft.Load().CommitIndex()) }

@@ -13,17 +13,16 @@ import (
 )
 
 const (
-	// maxEntrySize is where packing stops. A single larger command (ten
-	// messages of 1 MiB are the largest) gets an entry of its own.
+	// maxEntrySize limits the bytes of commands packed into one entry. A larger command (at most ten messages of 1 MiB)
+	// gets an entry of its own.
 	maxEntrySize = 256 << 10
 
-	// maxEntriesInFlight overlaps the fsync of an entry with the apply of the
-	// one before. More make entries smaller, which costs throughput.
+	// maxEntriesInFlight is 2 so that one entry's fsync overlaps with the previous entry's apply. More would make
+	// entries smaller, which costs throughput.
 	maxEntriesInFlight = 2
 
-	// operationOverhead is what an entry holds per command beside its bytes:
-	// origin, with an acknowledgement or two, and length. An underestimate costs
-	// a copy of the entry.
+	// operationOverhead estimates the bytes that an entry needs per command for its length and its origin, including an
+	// acknowledgment or two. An underestimate only costs a copy of the entry.
 	operationOverhead = 32
 	entryOverhead     = 16
 
@@ -31,59 +30,78 @@ const (
 	maxPooledCommand = 64 << 10
 )
 
-// proposal is one command on its way into the log. Its buffers are reused, so
-// nobody may hold it after it was recycled.
+// proposal is one command waiting to be committed. Proposals and their buffers are pooled, so a proposal must not be
+// used after recycle.
 type proposal struct {
-	command []byte // from raftfsm.Registry.AppendCommand
-	steps   int    // that it takes of an entry's (raftfsm.Machine.FanOut)
+	command []byte // encoded by raftfsm.Registry.AppendCommand
+	steps   int    // number of message copies that the command publishes (raftfsm.Machine.FanOut)
 	origin  raftfsm.Origin
-	acks    []raftfsm.NumberRange // room for those of origin
-	held    int64                 // bytes that admission holds for it
+	acks    []raftfsm.NumberRange // reusable buffer for origin.Acks
+	held    int64                 // bytes reserved in admission
 	state   atomic.Int32
-	done    chan struct{} // capacity 1: outcome and err are set
+	done    chan struct{} // capacity 1; signaled once outcome and err are set
 	expired *time.Timer
 
 	outcome raftfsm.Outcome
-	err     error // ErrNoLeader, ErrOutcomeUnknown
+	err     error // nil, ErrNoLeader or ErrOutcomeUnknown
 }
 
-// The states of a proposal. Whoever moves it out of waiting decides.
+// States of a proposal. A lane and the caller race to move it out of proposalWaiting with a compare-and-swap.
 const (
 	proposalWaiting int32 = iota
-	proposalTaken         // into an entry: only the answer tells the outcome
-	proposalLeft          // by its caller: it must not get into an entry
+	proposalTaken         // packed into an entry, so the command may be executed
+	proposalLeft          // withdrawn by its caller, so it must not be packed
 )
 
-// groupCommitter packs the commands that wait into few log entries: one fsync and one
-// trip through raft serve them all. Two lanes take turns at packing; a lane
-// whose entry is in flight waits for the outcomes and hands them out.
+// groupCommitter implements group commit: it packs the waiting commands into one log entry, so that they share one
+// fsync and one pass through Raft.
+//
+// A caller encodes its own command, queues it with submit, and blocks. Two goroutines, the lanes, take turns: a lane
+// takes a batch from the queue, concatenates it, passes the entry to Raft, and then lets the other lane pack while it
+// waits for the outcomes and wakes the callers.
+//
+// Every entry costs an fsync regardless of its size, so isReady lets entries grow. With nothing in flight, an entry is
+// proposed at once, unless commitDelay expects recent callers to return. A second entry is proposed only if it is full
+// or, with peers, has as many commands as are in flight. On a single node it would merely queue behind the first fsync.
+//
+// Invariants:
+//
+//   - A lane holds packing from stamping an entry with cluster time until Raft has it, so entries reach Raft in queue
+//     order.
+//   - One compare-and-swap on proposal.state decides whether a command is packed or withdrawn. A caller that withdraws
+//     its command gets ErrNoLeader, which proves that the command will never be in the log.
+//   - A caller that stops waiting must not touch its proposal again, because a lane may still use it.
+//   - Entry buffers are never reused, because Raft, the log and the body store alias them.
+//
+// Lock order: packing, then mu, then admission.mu (through release), then the body store's lock. mu is never held while
+// calling Raft.
 type groupCommitter struct {
 	apply   func(entry []byte) raft.ApplyFuture
-	header  func(dst []byte) []byte  // appends that of an entry, as of now
-	fanOut  func(command []byte) int // steps of a command
-	release func(held int64)         // tells admission that so many bytes were answered
+	header  func(dst []byte) []byte  // appends an entry header with the current cluster time
+	fanOut  func(command []byte) int // returns the number of message copies that a command publishes
+	release func(held int64)         // returns the reserved bytes of finished commands to admission
 
 	alone bool // the node has no peers; set before the first submit
 
 	mu       sync.Mutex
-	ready    sync.Cond // on mu; isReady
+	ready    sync.Cond // uses mu; signaled when isReady becomes true
 	waiting  []*proposal
-	size     int // bytes of the commands that wait
-	steps    int // of the commands that wait
-	inFlight int // commands in entries that are not answered
+	size     int // total bytes of the waiting commands
+	steps    int // total steps of the waiting commands
+	inFlight int // number of commands in proposed entries that have no result yet
 	closed   bool
 
-	commitDelay commitDelay // under mu
+	commitDelay commitDelay // guarded by mu
 	timeout     *time.Timer // calls stopCommitDelay
 
-	packing chan struct{} // held by the lane that packs
+	packing chan struct{} // semaphore held by the lane that is building an entry
 	lanes   sync.WaitGroup
-	pool    sync.Pool // of *proposal
+	pool    sync.Pool // pool of *proposal
 
 	commands, entries, bytes atomic.Uint64
 }
 
-// newGroupCommitter starts a coalescer; close ends it.
+// newGroupCommitter returns a groupCommitter whose lanes run until close.
 func newGroupCommitter(
 	apply func([]byte) raft.ApplyFuture, header func([]byte) []byte, fanOut func([]byte) int, release func(int64),
 ) *groupCommitter {
@@ -102,12 +120,12 @@ func newGroupCommitter(
 	return c
 }
 
-// take gives out an empty proposal, for recycle to get back.
+// take returns an empty proposal from the pool.
 func (c *groupCommitter) take() *proposal {
 	return c.pool.Get().(*proposal)
 }
 
-// recycle takes back a proposal that was never submitted, or that is answered.
+// recycle returns p to the pool. p must have completed, or never have been submitted.
 func (c *groupCommitter) recycle(p *proposal) {
 	p.expired.Stop()
 	p.outcome, p.err, p.held, p.origin = raftfsm.Outcome{}, nil, 0, raftfsm.Origin{}
@@ -118,10 +136,8 @@ func (c *groupCommitter) recycle(p *proposal) {
 	c.pool.Put(p)
 }
 
-// submit puts p into the log and waits until it is answered; then the error is
-// nil, and p's outcome and err tell the rest. If ctx is done or p's timer fires
-// before, the error is ErrNoLeader or ErrOutcomeUnknown, and p belongs to the
-// coalescer.
+// submit queues p and waits for its result. If it returns nil, the result is in p.outcome and p.err. If ctx ends or p's
+// timer fires first, it returns ErrNoLeader or ErrOutcomeUnknown, and the caller must not use or recycle p.
 func (c *groupCommitter) submit(ctx context.Context, p *proposal) error {
 	p.state.Store(proposalWaiting)
 	p.steps = c.fanOut(p.command)
@@ -132,7 +148,7 @@ func (c *groupCommitter) submit(ctx context.Context, p *proposal) error {
 	}
 	select {
 	case <-p.done:
-		p.held = 0 // released with the answer; a second try goes without
+		p.held = 0 // the lane releases the bytes, so a retry must not release them again
 		return nil
 	case <-ctx.Done():
 	case <-p.expired.C:
@@ -158,9 +174,8 @@ func (c *groupCommitter) enqueue(p *proposal) bool {
 	return true
 }
 
-// isReady reports whether it is time for an entry. While one is in flight, the
-// next is worth its fsync only if it is full, or as large and hides a round trip to the
-// peers; else it waits for the answer of the first, and grows meanwhile. The caller holds mu.
+// isReady reports whether to propose an entry now. While one entry is in flight, a second is worth its fsync only if it
+// is full, or if it is as large as the first and can overlap a round trip to the peers. The caller holds mu.
 func (c *groupCommitter) isReady() bool {
 	switch {
 	case c.closed, c.size >= maxEntrySize, c.steps >= sns.MaxSteps:
@@ -171,7 +186,7 @@ func (c *groupCommitter) isReady() bool {
 	return !c.alone && len(c.waiting) >= c.inFlight
 }
 
-// close refuses new commands and returns when those that wait are answered.
+// close rejects new commands, and returns once all queued commands have a result.
 func (c *groupCommitter) close() {
 	c.mu.Lock()
 	c.closed = true
@@ -186,7 +201,7 @@ func (c *groupCommitter) isClosed() bool {
 	return c.closed
 }
 
-// lane proposes entries, one at a time, until the coalescer is closed and empty.
+// lane proposes entries, one at a time, until the group committer is closed and its queue is empty.
 func (c *groupCommitter) lane() {
 	var batch []*proposal
 	for {
@@ -203,11 +218,11 @@ func (c *groupCommitter) lane() {
 	}
 }
 
-// next appends to batch the commands of the next entry, as soon as there is one. An
-// entry has publishes of as many steps as it may take (sns.MaxSteps), or one alone
-// that has more: the state would put off the rest, which clients see as a delay,
-// and in the end as throttling.
-// It appends none when the coalescer is closed and empty.
+// next waits until an entry is due and appends its commands to batch. It appends none once the group committer is
+// closed and its queue is empty.
+//
+// The publishes of an entry total at most sns.MaxSteps copies, unless a single publish has more. The state machine
+// would defer any excess, which clients would see as delay and eventually as throttling.
 func (c *groupCommitter) next(batch []*proposal) []*proposal {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -242,15 +257,14 @@ func (c *groupCommitter) next(batch []*proposal) []*proposal {
 	}
 }
 
-// dropFirst removes the first n of list in place.
 func dropFirst(list []*proposal, n int) []*proposal {
 	kept := copy(list, list[n:])
 	clear(list[kept:])
 	return list[:kept]
 }
 
-// pack makes the entry of a batch. Raft, the log and the body store keep the
-// entry, so its memory is never used again.
+// pack encodes a batch as a log entry. The buffer is never reused, because Raft, the log and the body store keep
+// references to it.
 func (c *groupCommitter) pack(batch []*proposal) []byte {
 	size := entryOverhead
 	for _, p := range batch {
@@ -266,7 +280,7 @@ func (c *groupCommitter) pack(batch []*proposal) []byte {
 	return entry
 }
 
-// respond waits for the entry of a batch and hands out its outcomes.
+// respond waits for the entry of a batch to be applied, and passes each outcome to its caller.
 //
 //nolint:forbidigo // the time of a commit sets a timer, so it is taken on the clock of timers
 func (c *groupCommitter) respond(batch []*proposal, future raft.ApplyFuture) {
@@ -288,13 +302,13 @@ func (c *groupCommitter) respond(batch []*proposal, future raft.ApplyFuture) {
 		if p.err = err; err == nil {
 			p.outcome = outcomes[i]
 		}
-		p.done <- struct{}{} // p is its caller's from here on
+		p.done <- struct{}{} // the caller owns p from here on
 	}
 	c.release(held)
 }
 
-// landed takes so many commands out of flight, whose commit took so long. If they were
-// the last, the next entry may wait for their callers.
+// landed records that an entry with the given number of commands finished after the given commit latency. If nothing
+// else is in flight, it may start a commit delay so that their callers can join the next entry.
 func (c *groupCommitter) landed(commands int, commit time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -309,8 +323,8 @@ func (c *groupCommitter) landed(commands int, commit time.Duration) {
 	}
 }
 
-// stopCommitDelay lets the next entry leave without the callers that have not come back.
-// A call that comes too late for its own wait shortens the next one, which does no harm.
+// stopCommitDelay ends the commit delay when its timer fires. A late call shortens the next delay instead, which is
+// harmless.
 func (c *groupCommitter) stopCommitDelay() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -3,34 +3,34 @@ package cluster
 import "time"
 
 const (
-	// minGathered is the least number of callers that are waited for. Fewer are a light
-	// load, and as many new commands may come by chance.
+	// minGathered is the fewest callers worth a commit delay. With fewer the load is light, and as many new commands
+	// could arrive by chance.
 	minGathered = 16
 
-	// maxCommitDelay bounds the wait after a commit that was slow.
+	// maxCommitDelay caps the commit delay after a slow commit.
 	maxCommitDelay = 4 * time.Millisecond
 
-	// maxSkipped is how many chances are passed over at most after a wait in vain: enough
-	// to keep such waits out of the 99th percentile.
+	// maxSkipped caps how many entries skip the commit delay after an unsuccessful one. It is high enough to keep
+	// unsuccessful delays out of the 99th percentile of latency.
 	maxSkipped = 255
 )
 
-// commitDelay decides whether the next entry waits for the callers that were just answered.
-// Callers that send again at once miss an entry that leaves with the answer, and so split
-// into groups of which each sits through the other's commit. Nothing tells them from
-// others but a try, so tries become rare while they fail. The zero value waits for nobody.
+// commitDelay decides whether the next entry waits for the callers that just got their responses. Closed-loop callers
+// would miss an entry that is proposed immediately, and split into groups that each wait through the other's commit.
+// They can be recognized only by trying a delay, so unsuccessful delays back off exponentially. The zero value delays
+// nothing.
 type commitDelay struct {
-	responded int // callers that are waited for; 0 between waits
-	early     int // commands that were there when the wait began
+	responded int // number of callers expected to return; 0 if no delay is active
+	early     int // commands already waiting when the delay began
 
-	skip    int // chances to pass over before the next wait
-	backoff int // skip after the next wait in vain
+	skip    int // number of upcoming delays to skip
+	backoff int // value of skip after the next unsuccessful delay
 }
 
-// begin returns how long the commands that are waiting may be held for the callers of an
-// entry whose commit took so long. Unless that is 0, end must follow.
+// begin starts a delay for the responded callers of an entry with the given commit latency, and returns its maximum
+// duration. Unless that is 0, the caller must call end later.
 func (g *commitDelay) begin(responded, waiting int, commit time.Duration) time.Duration {
-	// Less than a commit: in that time a steady flow would bring as many, too.
+	// The delay must be shorter than a commit, in which a steady stream would also bring that many commands.
 	timeout := min(commit*3/4, maxCommitDelay)
 	if responded < minGathered || timeout == 0 {
 		return 0
@@ -43,11 +43,11 @@ func (g *commitDelay) begin(responded, waiting int, commit time.Duration) time.D
 	return timeout
 }
 
-// holds reports whether so many commands should wait for more.
+// holds reports whether the waiting commands should keep waiting for more callers to return.
 func (g *commitDelay) holds(waiting int) bool { return waiting < g.early+g.responded }
 
-// end ends the wait, if there is one. It has paid if all came back, or most of them and
-// far more than it held up.
+// end ends the delay, if any. It counts as successful if all callers returned, or if most did and they far outnumber
+// the commands that were held up.
 func (g *commitDelay) end(waiting int) {
 	if g.responded == 0 {
 		return

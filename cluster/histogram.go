@@ -16,8 +16,7 @@ var histogramBounds = [...]time.Duration{
 
 type buckets [len(histogramBounds) + 1]uint64
 
-// recentWindow is what the quantiles are about: the last window that is full
-// and the one that is being filled.
+// recentWindow is the length of a window for quantiles, which cover the last full window and the current one.
 const recentWindow = time.Minute
 
 // histogram counts durations, all of them and the recent ones. It is safe for
@@ -28,8 +27,8 @@ type histogram struct {
 	mu       sync.Mutex
 	counts   buckets
 	sum      time.Duration
-	previous buckets // what counts was when the window before the current one began
-	current  buckets // what counts was when the current window began
+	previous buckets // value of counts at the start of the previous window
+	current  buckets // value of counts at the start of the current window
 	began    time.Duration
 }
 
@@ -47,8 +46,7 @@ func (h *histogram) observe(d time.Duration) {
 	h.sum += d
 }
 
-// quantile is an upper bound of the q-quantile (0–1) of the recent durations; 0
-// if there are none.
+// quantile returns an upper bound of the q-quantile (0–1) of the recent durations, or 0 if there are none.
 func (h *histogram) quantile(q float64) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -71,7 +69,7 @@ func (h *histogram) quantile(q float64) time.Duration {
 // Histogram is a histogram of durations since the process began.
 type Histogram struct {
 	Bounds []time.Duration // upper bounds of the buckets, ascending
-	Counts []uint64        // per bucket, not cumulative; the last is above all bounds
+	Counts []uint64        // per bucket, not cumulative; the last counts durations above the highest bound
 	Sum    time.Duration
 }
 

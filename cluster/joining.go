@@ -14,22 +14,22 @@ import (
 )
 
 const (
-	// listenFor is how long a blank node waits to be called by a cluster before it proposes one.
+	// listenFor is how long an empty node waits to be contacted by an existing cluster before it proposes a new one.
 	listenFor = pingEvery + 50*time.Millisecond
 
-	// claimFor is how long such a call keeps it from forming one.
+	// claimFor is how long contact from an existing cluster prevents an empty node from bootstrapping.
 	claimFor = 3 * time.Second
 )
 
-// inquire asks a node where it stands, and tells it where this one does.
+// inquire sends this node's bootstrap status to another node, and returns that node's status.
 func (f *bootstrapper) inquire(ctx context.Context, to peer.Target) (standing, error) {
 	ctx, cancel := context.WithTimeout(ctx, formTimeout)
 	defer cancel()
 	return f.exchange(ctx, to, plainJSON(bootstrapRequest{From: f.standing()}))
 }
 
-// enter makes a blank node a member of the other's cluster, if that has added it. From then on raft
-// is let in. A voter has had data, so a blank node never takes the seat of one.
+// enter makes this empty node join the cluster of other, if that cluster has added it as a non-voter. Raft traffic is
+// accepted from then on. An empty node never joins as a voter, because a voter must still have its data.
 func (f *bootstrapper) enter(other standing) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -46,8 +46,8 @@ func (f *bootstrapper) enter(other standing) {
 	close(f.formed)
 }
 
-// finishJoining writes down that a node which has joined has data, as soon as it has: a start
-// without any is refused from then on. Before that it is not ready, and so gets no vote.
+// finishJoining waits until a newly joined node has applied the entry that added it, and then clears the Joining flag.
+// From then on the node cannot start without data. Until then it is not ready, and so is not promoted to voter.
 func (n *Node) finishJoining(ctx context.Context) {
 	id := n.stores.Identity()
 	if !id.Joining {
@@ -63,8 +63,8 @@ func (n *Node) finishJoining(ctx context.Context) {
 	}
 }
 
-// noteClaim hears that a member of a cluster takes this node, which has none, for one of it. Those
-// in --cluster are asked anyway; this is for members that joined after it was written.
+// noteClaim records that member by of an existing cluster contacted this empty node as a fellow member. Nodes in
+// --cluster are polled anyway; this covers members that joined after that flag was written.
 func (f *bootstrapper) noteClaim(by, cluster string) {
 	if slices.ContainsFunc(f.others, func(t peer.Target) bool { return t.Name == by }) {
 		return

@@ -35,7 +35,7 @@ func (n *Node) checkKeyFile() keyFileState {
 		}
 		err = n.checkMasterKeys(keys)
 	}
-	if err != nil { // a file that is removed after each start must not prevent a Reseal for good
+	if err != nil { // a missing file is not a change, or deleting the file after each start would block Reseal forever
 		return keyFileState{Changed: !errors.Is(err, fs.ErrNotExist), Error: err.Error()}
 	}
 	return keyFileState{Changed: true}

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// leaderQueryFunc is a registered query, from JSON to JSON.
+// leaderQueryFunc runs a registered query. Its input and output are JSON.
 type leaderQueryFunc func(input []byte) ([]byte, error)
 
 // leaderQuery is the request of peer.MethodLeaderQuery. An empty response means that the node
@@ -16,7 +16,7 @@ type leaderQueryFunc func(input []byte) ([]byte, error)
 type leaderQuery struct {
 	Name  string
 	Input json.RawMessage
-	Relay bool // the receiver is to pass it on, because the sender cannot reach the leader
+	Relay bool // the receiver should relay the query, because the sender cannot reach the leader
 }
 
 // NewLeaderQuery registers a read of something that only the leader has in memory, such as the
@@ -68,7 +68,6 @@ func (n *Node) forwardLeaderQuery(ctx context.Context, q leaderQuery, mayRelay b
 	return response, nil
 }
 
-// serveLeaderQuery is the peer.Handler of MethodLeaderQuery.
 func (n *Node) serveLeaderQuery(ctx context.Context, _ string, request []byte) (response []byte) {
 	var q leaderQuery
 	if json.Unmarshal(request, &q) != nil {

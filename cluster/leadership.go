@@ -18,7 +18,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// lead waits until this node leads and serves. It is for a node that is alone.
+// lead waits until a single node has elected itself and is serving as the leader.
 func (g *group) lead(ctx context.Context) error {
 	for leads := false; !leads; {
 		select {
@@ -30,8 +30,8 @@ func (g *group) lead(ctx context.Context) error {
 	return g.takeOver(ctx)
 }
 
-// noteLag commits the lag of this leader's clock, unless it is the one that was noted. A
-// node that is alone takes over from nobody and gathers none, but may have inherited one.
+// noteLag commits how far cluster time is behind the wall clocks, if that differs from the recorded lag. Lag
+// accumulates in leader changes, so a single node has none unless it inherited some.
 func (g *group) noteLag(ctx context.Context) error {
 	var lag, noted time.Duration
 	g.machine.View(func(v raftfsm.View) { noted = v.Lag() })
@@ -46,11 +46,10 @@ func (g *group) noteLag(ctx context.Context) error {
 	return err
 }
 
-// takeOver makes this node, which raft says leads, a leader that serves:
-// everything from before is applied, the clock goes on from it, and there is a
-// cluster.
+// takeOver prepares a newly elected leader to serve. It applies all earlier entries, continues cluster time from them,
+// and commits the initial settings if the cluster is new.
 func (g *group) takeOver(ctx context.Context) error {
-	term := g.raft.Load().CurrentTerm() // before the barrier: afterwards it may be that of the next leader
+	term := g.raft.Load().CurrentTerm() // read before the barrier, after which the term may be a later leader's
 	if g.ask != nil {
 		g.clock.Consult(ctx, g.ask)
 	}
@@ -82,7 +81,7 @@ func (g *group) takeOver(ctx context.Context) error {
 	return nil
 }
 
-// lower ends the leadership of this node.
+// lower stops this node from proposing and from serving as the leader.
 func (g *group) lower() {
 	g.proposing.Store(false)
 	if g.leading.Swap(false) {
@@ -94,8 +93,8 @@ func (g *group) lower() {
 	g.announce()
 }
 
-// form seeds the state of a new cluster. In one that is formed the state is
-// obeyed. It checks that both are of the same cluster.
+// form commits the initial settings of a new cluster. In an existing cluster the stored settings apply, and form only
+// checks that their cluster ID matches seed's.
 func (g *group) form(ctx context.Context, seed raftfsm.Settings) error {
 	settings := g.machine.Settings()
 	if settings.ClusterID == "" {
@@ -117,8 +116,8 @@ func (g *group) form(ctx context.Context, seed raftfsm.Settings) error {
 	return nil
 }
 
-// compareSettings logs, once, in what the settings in force differ from those that
-// this node was started with. A default says nothing: nobody gave it.
+// compareSettings logs, once, each stored setting that differs from the value this node was started with. It skips
+// values that are at their default, because the operator did not specify them.
 func (g *group) compareSettings() {
 	settings := g.machine.Settings()
 	if settings.ClusterID == "" {
@@ -126,7 +125,7 @@ func (g *group) compareSettings() {
 	}
 	g.compared.Do(func() {
 		seed := g.seed()
-		seed.Version, seed.Partition = settings.Version, settings.Partition // no flag gives them
+		seed.Version, seed.Partition = settings.Version, settings.Partition // no flag sets these
 		seed.SNSURL = settings.SNSURL                                       // each node would seed its own address
 		obeyed, defaults := settings.List(), raftfsm.DefaultSettings().List()
 		for i, given := range seed.List() {
@@ -135,7 +134,7 @@ func (g *group) compareSettings() {
 			}
 			facts := []any{"setting", given.Name, "given", given.Value, "state", obeyed[i].Value}
 			if g.setCommand != nil && raftfsm.IsChangeable(given.Name) {
-				if command := g.setCommand(given); redact.URLs(command) == command { // else the log would show another value
+				if command := g.setCommand(given); redact.URLs(command) == command { // omit a command that the log's URL redaction would alter
 					facts = append(facts, "change_with", command)
 				}
 			}
@@ -144,7 +143,7 @@ func (g *group) compareSettings() {
 	})
 }
 
-// follow keeps track of the leadership until ctx is done.
+// follow reacts to this node gaining or losing Raft leadership, until ctx is done.
 func (g *group) follow(ctx context.Context) {
 	for {
 		var leads bool
@@ -167,7 +166,7 @@ func (g *group) follow(ctx context.Context) {
 	}
 }
 
-// serve takes over, again and again as long as this node leads.
+// serve retries takeOver until it succeeds or this node loses leadership.
 func (g *group) serve(ctx context.Context) {
 	for ctx.Err() == nil && g.isRaftLeader() {
 		err := g.takeOver(ctx)
@@ -183,11 +182,11 @@ func (g *group) serve(ctx context.Context) {
 	}
 }
 
-// isRaftLeader reports whether raft is in the leader state, which begins before this node serves as one.
+// isRaftLeader reports whether Raft is in the leader state, which begins before this node serves as the leader.
 func (g *group) isRaftLeader() bool { return g.raft.Load().State() == raft.Leader }
 
-// leader is the node that leads, as known here, and the term. It may be this one,
-// before it serves.
+// leader returns the leader that the local Raft knows, the current term, and whether a leader is known. The leader may
+// be this node before it has started serving.
 func (g *group) leader() (peer.Target, uint64, bool) {
 	r := g.raft.Load()
 	address, id := r.LeaderWithID()
@@ -196,20 +195,20 @@ func (g *group) leader() (peer.Target, uint64, bool) {
 	}
 	target, err := peer.ParseTarget(string(address))
 	if err != nil {
-		target = peer.Target{Name: nameOf(id)} // alone, or this node itself
+		target = peer.Target{Name: nameOf(id)} // single nodes and this node itself may have no peer address
 	}
 	return target, r.CurrentTerm(), true
 }
 
-// changed is closed at the next change of the leader, as known here, or of
-// whether it serves.
+// changed returns a channel that is closed when the known leader changes, or this node starts or stops serving as the
+// leader.
 func (g *group) changed() <-chan struct{} {
 	g.news.Lock()
 	defer g.news.Unlock()
 	return g.turnover
 }
 
-// announce tells those who wait for changed.
+// announce wakes all goroutines that wait on the channel from changed.
 func (g *group) announce() {
 	g.news.Lock()
 	defer g.news.Unlock()
@@ -217,7 +216,7 @@ func (g *group) announce() {
 	g.turnover = make(chan struct{})
 }
 
-// addressOf is the address of a member in raft's configuration.
+// addressOf returns a member's address in Raft's configuration, or "" if it is not listed.
 func (g *group) addressOf(id string) raft.ServerAddress {
 	for _, s := range g.raft.Load().GetConfiguration().Configuration().Servers {
 		if string(s.ID) == id {
@@ -227,7 +226,7 @@ func (g *group) addressOf(id string) raft.ServerAddress {
 	return ""
 }
 
-// nameOf is the node of a raft id.
+// nameOf returns the node name in a Raft ID.
 func nameOf(id raft.ServerID) string {
 	name, _, _ := strings.Cut(string(id), "/")
 	return name

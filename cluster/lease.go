@@ -6,23 +6,22 @@ import (
 	"time"
 )
 
-// lease tells how long ago a majority was certainly behind this leader. Raft's own
-// lease does not tell: it counts answers that sat in a socket while the process
-// was stopped. Here time counts from when the question was sent: a committed entry
-// proves the leadership at the time of its proposal, and so does the pong of a
-// follower at the time of its ping.
+// lease tracks the latest time at which a majority certainly followed this leader. Raft's own lease is not enough,
+// because it counts responses that sat in a socket while the process was paused. This lease counts from when the
+// request was sent: a committed entry proves leadership as of its proposal, and a follower's ping response as of the
+// ping.
 type lease struct {
 	elapsed  func() time.Duration
 	majority func(agrees func(name string) bool) bool
 
 	mu       sync.Mutex
-	followed map[string]time.Duration // by member: when it certainly followed
-	proven   atomic.Int64             // the newest proof, ns by elapsed
+	followed map[string]time.Duration // latest time at which each member certainly followed this leader
+	proven   atomic.Int64             // latest time of proven leadership, in ns on the elapsed clock
 }
 
-// leaseLength is how old a proof may be for an empty answer that is not in the log, and
-// so how old the answer may be: at the time of the proof this leader knew of all that
-// was committed, though another one may lead a moment later.
+// leaseLength is the maximum age of the proof of leadership that allows an empty receive without a log entry. It also
+// bounds how stale that response can be: at the time of the proof this leader knew all committed entries, although
+// another node may have been elected since.
 const leaseLength = raftTimeout
 
 func newLease(elapsed func() time.Duration, majority func(agrees func(name string) bool) bool) *lease {
@@ -31,13 +30,12 @@ func newLease(elapsed func() time.Duration, majority func(agrees func(name strin
 	return l
 }
 
-// holds reports whether the proof is fresh. A nil lease, of a node that is alone,
-// always holds, and so does that of the only voter.
+// holds reports whether the lease is valid. It always is on a single node, whose lease is nil, and for the only voter.
 func (l *lease) holds() bool {
 	return l == nil || int64(l.elapsed())-l.proven.Load() < int64(leaseLength) || l.majority(nobody)
 }
 
-// prove notes that this node led at a time.
+// prove records that this node was the leader at the given time.
 func (l *lease) prove(at time.Duration) {
 	for known := l.proven.Load(); int64(at) > known; known = l.proven.Load() {
 		if l.proven.CompareAndSwap(known, int64(at)) {
@@ -46,7 +44,8 @@ func (l *lease) prove(at time.Duration) {
 	}
 }
 
-// follows notes that a member followed this leader at a time.
+// follows records that a member followed this leader at the given time, and renews the lease if that completes a
+// majority.
 func (l *lease) follows(member string, at time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -58,7 +57,7 @@ func (l *lease) follows(member string, at time.Duration) {
 	}
 }
 
-// since tells of a member whether it followed at t or later. The caller holds mu.
+// since returns a predicate that reports whether a member followed this leader at t or later. The caller holds mu.
 func (l *lease) since(t time.Duration) func(string) bool {
 	return func(member string) bool {
 		at, ok := l.followed[member]
@@ -66,7 +65,7 @@ func (l *lease) since(t time.Duration) func(string) bool {
 	}
 }
 
-// begin forgets who followed in earlier terms.
+// begin discards the followers' confirmations from earlier terms.
 func (l *lease) begin() {
 	if l == nil {
 		return

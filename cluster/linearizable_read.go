@@ -10,12 +10,12 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// errReadNotServed says that a question met a fault, which the leader has logged. As with every
-// question, nothing was done.
+// errReadNotServed means that a read failed with an internal error, which the leader has logged. Reads change nothing,
+// so a retry is safe.
 var errReadNotServed = fmt.Errorf("%w: the read could not be served", ErrNoLeader)
 
-// read has the leader answer from its state, without an entry (raftfsm.Machine.Read). It tries
-// until there is an answer or no time. The error is ErrNoLeader or raftfsm.ErrNeedsLog.
+// read performs a linearizable read from the leader's state, without a log entry (see confirmations and
+// raftfsm.Machine.Read). It retries until the timeout. The error is ErrNoLeader or raftfsm.ErrNeedsLog.
 func (n *Node) read(ctx context.Context, c raftfsm.Command, timeout time.Duration) (raftfsm.Outcome, error) {
 	g := n.group
 	if n.gateway == nil && g.leading.Load() && ctx.Err() == nil {
@@ -39,9 +39,9 @@ func (n *Node) read(ctx context.Context, c raftfsm.Command, timeout time.Duratio
 	return raftfsm.Outcome{}, ErrNoLeader
 }
 
-// readMissing answers a command about a queue or topic that does not exist, like a question.
-// The error is raftfsm.ErrNeedsLog if it exists. This comes before the command is proposed for the
-// first time and never after: one that may be stored must not be told that its queue is gone.
+// readMissing uses a linearizable read to reject a command whose queue or topic does not exist. It returns
+// raftfsm.ErrNeedsLog if the resource exists. It must be called only before the first proposal: a command that may
+// already have been executed must not fail with "does not exist".
 func (n *Node) readMissing(ctx context.Context, c raftfsm.Command, timeout time.Duration) (raftfsm.Outcome, error) {
 	if bare, _ := raftfsm.Unguard(c); !n.machine.Lacks(bare) {
 		return raftfsm.Outcome{}, raftfsm.ErrNeedsLog
@@ -49,7 +49,7 @@ func (n *Node) readMissing(ctx context.Context, c raftfsm.Command, timeout time.
 	return n.read(ctx, c, timeout)
 }
 
-// read answers from this node's state, at its cluster time. The leadership is confirmed.
+// read serves c from this node's state at the current cluster time. The caller must have confirmed leadership.
 func (g *group) read(c raftfsm.Command) (raftfsm.Outcome, error) {
 	outcome, err := g.machine.Read(g.clock.Now(), c)
 	if err != nil && !errors.Is(err, raftfsm.ErrNeedsLog) {

@@ -11,22 +11,23 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// Questions travel to the leader in batches, without session or number:
+// Reads are forwarded to the leader in batches, without a session or operation numbers:
 //
-//	request = relay · term of the sender · count · (size · command)…
-//	answer  = (status · outcome, if there is one)…
+//	request  = relay · term of the sender · count · (size · command)…
+//	response = (status · outcome, if there is one)…
 //
-// An answer may end early; the rest is asked again. That of a node that does not lead is empty.
+// A response may cover only the first reads, and the rest are then resent. A node that is not the leader returns an
+// empty response.
 const (
-	maxReadBatch      = 256     // in a batch
-	maxReadBatchBytes = 1 << 20 // with which a request, or an answer, is full
-	readLanes         = 2       // batches on their way at a time
+	maxReadBatch      = 256     // maximum number of reads in a batch
+	maxReadBatchBytes = 1 << 20 // size at which a request or response is full
+	readLanes         = 2       // maximum number of batches in flight
 )
 
-// errAskAgain says that no leader has answered this time.
+// errAskAgain means that no leader responded to this attempt, so the read should be retried.
 var errAskAgain = errors.New("retry the read")
 
-// forwardedRead is one on its way to the leader.
+// forwardedRead is a read that is waiting for the leader's response.
 type forwardedRead struct {
 	command []byte
 	done    chan struct{} // closed when outcome and err are set
@@ -34,10 +35,10 @@ type forwardedRead struct {
 	err     error
 }
 
-// readBatch is a request.
+// readBatch is the request that forwards a batch of reads.
 type readBatch struct {
-	relay    bool   // a member that does not lead passes it on
-	term     uint64 // that the sender was in when it had all the questions
+	relay    bool   // a receiver that is not the leader should relay the batch
+	term     uint64 // the sender's term after all reads in the batch had arrived
 	commands [][]byte
 }
 
@@ -48,8 +49,7 @@ func readBatchFields(f *fields.Walk, b readBatch) readBatch {
 	return b
 }
 
-// sendRead asks another member that leads, once. The error is errAskAgain, or one of
-// Node.read.
+// sendRead makes one attempt to forward a read to a remote leader. It returns errAskAgain, or fails like Node.read.
 func (g *gateway) sendRead(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 	r := g.tenure.Load()
 	if !r.known || r.here {
@@ -73,12 +73,12 @@ func (g *gateway) sendRead(ctx context.Context, c raftfsm.Command) (raftfsm.Outc
 	}
 }
 
-// sendReads sends the questions that wait, a batch at a time, until ctx is done.
+// sendReads forwards the queued reads, one batch at a time, until ctx is done.
 func (g *gateway) sendReads(ctx context.Context) {
 	for {
 		select {
 		case first := <-g.reads:
-			runtime.Gosched() // those who are about to ask share the trip
+			runtime.Gosched() // let reads that are about to be queued join this batch
 			g.settle(g.gather(first))
 		case <-ctx.Done():
 			return
@@ -86,7 +86,7 @@ func (g *gateway) sendReads(ctx context.Context) {
 	}
 }
 
-// gather is a batch that begins with first.
+// gather returns a batch of first and the reads queued behind it, without blocking.
 func (g *gateway) gather(first *forwardedRead) []*forwardedRead {
 	batch, size := []*forwardedRead{first}, len(first.command)
 	for len(batch) < maxReadBatch && size < maxReadBatchBytes {
@@ -100,7 +100,7 @@ func (g *gateway) gather(first *forwardedRead) []*forwardedRead {
 	return batch
 }
 
-// settle asks the leader until all of a batch is answered, or it does not answer.
+// settle forwards a batch until every read has a response or the leader fails to respond, and wakes the callers.
 func (g *gateway) settle(batch []*forwardedRead) {
 	commands := make([][]byte, len(batch))
 	for i, q := range batch {
@@ -119,7 +119,7 @@ func (g *gateway) settle(batch []*forwardedRead) {
 	}
 }
 
-// askLeader sends one request, with this node's word on the term. Any failure is an empty answer.
+// askLeader sends one batch of reads with this node's current term. It returns an empty response on any failure.
 func (g *gateway) askLeader(r *tenure, commands [][]byte) []byte {
 	if !r.known || r.here {
 		return nil
@@ -128,11 +128,11 @@ func (g *gateway) askLeader(r *tenure, commands [][]byte) []byte {
 	defer cancel()
 	var f fields.Walk
 	readBatchFields(&f, readBatch{relay: r.via.Name != "", term: g.group.raft.Load().CurrentTerm(), commands: commands})
-	response, _ := g.port.Call(ctx, r.to(), peer.MethodReads, f.Data) // the pings tell why
+	response, _ := g.port.Call(ctx, r.to(), peer.MethodReads, f.Data) // the ping loop reports failures
 	return response
 }
 
-// handleReads is the peer.Handler of questions.
+// handleReads is the peer.Handler for forwarded reads.
 func (g *gateway) handleReads(ctx context.Context, from string, request []byte) (response []byte) {
 	f := fields.Walk{Data: request, Reading: true}
 	batch := readBatchFields(&f, readBatch{})
@@ -168,7 +168,7 @@ func (g *gateway) appendReadResponse(dst, command []byte) []byte {
 	return append(dst, byte(statusFault))
 }
 
-// decodeReadResponse reads the first answer in b, which is not empty.
+// decodeReadResponse decodes the first read's response in b, which must not be empty.
 func (g *gateway) decodeReadResponse(b []byte) (o raftfsm.Outcome, rest []byte, err error) {
 	switch callStatus(b[0]) {
 	case statusOutcome:

@@ -12,39 +12,58 @@ import (
 )
 
 const (
-	// receiveGrace is how long a receive may take beyond its wait: so long it looks
-	// for a leader.
+	// receiveGrace is how long a receive keeps looking for a leader after its wait time has ended.
 	receiveGrace = 5 * time.Second
 
-	// responseGrace is how long the leader may be late with the answer to a receive
-	// whose wait is over, before it is taken for lost.
+	// responseGrace is how long after the end of a receive's wait time the leader's response counts as lost.
 	responseGrace = 500 * time.Millisecond
 )
 
-// clientReceive is a receive of one of this node's clients, on its way to an answer.
-// It stands in the line of the leader, and moves when another member leads.
+// clientReceive is the state of one receive on the client's node, across all attempts and leader changes.
+//
+// All long polls wait in the leader's long-poll queue (package line), which costs no log entry. For a remote leader:
+//
+//  1. The client's node forwards the receive under an operation number (there). If messages are available, the leader
+//     proposes it.
+//  2. Otherwise the leader parks it and sends newsParked. The client's node retires the number, because a session
+//     allows only 16,384 open numbers and long polls must not be limited by that.
+//  3. When the poll's turn comes, the leader sends newsTurn. The client's node checks that its client is still
+//     connected, and responds with a new number (hear), under which the leader proposes the receive.
+//
+// Step 3 costs a round trip, but without it a client that had just disconnected would hide messages for a full
+// visibility timeout. If the client has gone or its node does not respond, the next poll gets the turn. When the leader
+// changes, the receive moves to the new leader with the rest of its wait time.
+//
+// Invariants:
+//
+//   - A parked receive has no number, so it cannot have been executed and is safe to cancel.
+//   - A receive that may have been executed is resent under the same number, and only the log can decide it.
+//   - Without a leader, a receive times out empty only if some leader saw the queue empty during it (proven).
+//
+// Only the caller's goroutine touches a clientReceive; handleTurn reaches it through a channel. waits.mu is a leaf
+// lock.
 type clientReceive struct {
 	*gateway
 	numbering
 	line.Poll
-	limit  time.Duration // of the wait; of a queue's own as this node knows it
-	began  time.Duration // by elapsed
+	limit  time.Duration // wait time, using this node's view of the queue's default if none was given
+	began  time.Duration // start of the receive, on the elapsed clock
 	hint   peer.Target
-	proven bool // a leader has seen since then that there is nothing: an empty answer is right
+	proven bool // a leader saw the queue empty during this receive, so an empty response is correct
 }
 
-// receive is Node.Receive for a member.
+// receive implements Node.Receive for a member of a multi-node cluster.
 func (g *gateway) receive(ctx context.Context, p line.Poll, began time.Duration) (raftfsm.Outcome, error) {
 	r := clientReceive{gateway: g, Poll: p, limit: p.Wait, began: began}
 	if p.Wait < 0 {
 		r.limit = g.line.WaitTime(p.Command.Queue)
 	}
 	outcome, err := r.run(ctx)
-	r.retire(outcome.Index != 0) // else it need not have been in the log
+	r.retire(outcome.Index != 0) // without an index, the receive and its acknowledgments may not have reached the log
 	return outcome, err
 }
 
-// run tries until there is an answer, or no time.
+// run retries the receive until it has a response or its time runs out.
 func (r *clientReceive) run(ctx context.Context) (raftfsm.Outcome, error) {
 	for ctx.Err() == nil {
 		tenure := r.tenure.Load()
@@ -73,7 +92,7 @@ func (r *clientReceive) run(ctx context.Context) (raftfsm.Outcome, error) {
 	return raftfsm.Outcome{}, ErrNoLeader
 }
 
-// isFinal reports whether an error is one that another try would not change.
+// isFinal reports whether retrying after err would be pointless.
 func isFinal(err error) bool {
 	switch {
 	case errors.Is(err, errForgotten):
@@ -86,8 +105,7 @@ func isFinal(err error) bool {
 
 func (r *clientReceive) waitedFor() time.Duration { return r.elapsed() - r.began }
 
-// waitIsOver reports whether the client has waited for as long as it wanted, or
-// may not wait any more.
+// waitIsOver reports whether the wait time has ended or the node is draining.
 func (r *clientReceive) waitIsOver() bool {
 	return r.waitedFor() >= r.limit || r.isDrained()
 }
@@ -101,7 +119,7 @@ func (r *clientReceive) isDrained() bool {
 	}
 }
 
-// attempt tries once, at the leader of a reign.
+// attempt sends the receive once to the leader of the given tenure.
 func (r *clientReceive) attempt(ctx context.Context, tenure *tenure) (raftfsm.Outcome, error) {
 	r.Waited, r.Again = r.waitedFor(), r.maybe
 	to := tenure.to()
@@ -118,7 +136,7 @@ func (r *clientReceive) attempt(ctx context.Context, tenure *tenure) (raftfsm.Ou
 	return r.there(ctx, tenure, to)
 }
 
-// enlist gives the receive a number; false if there is no session.
+// enlist assigns the receive a session number if it has none. It returns false if no session is open.
 func (r *clientReceive) enlist() bool {
 	if r.session == nil {
 		r.session, _ = r.current()
@@ -132,8 +150,8 @@ func (r *clientReceive) enlist() bool {
 	return true
 }
 
-// isParked notes that nothing was available when the receive began to wait. What
-// has that number is not executed any more.
+// isParked records that the leader found no messages and parked the receive. The given operation number will not be
+// executed, so it is retired.
 func (r *clientReceive) isParked(number uint64) {
 	r.proven = true
 	if number != 0 && number == r.origin.Number {
@@ -141,7 +159,7 @@ func (r *clientReceive) isParked(number uint64) {
 	}
 }
 
-// proposeHere puts the receive into the log of this node, once.
+// proposeHere makes one attempt to propose the receive on this node.
 func (r *clientReceive) proposeHere(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 	if !r.enlist() {
 		return raftfsm.Outcome{}, ErrNoLeader
@@ -153,8 +171,7 @@ func (r *clientReceive) proposeHere(ctx context.Context, c raftfsm.Command) (raf
 	return outcome, err
 }
 
-// pause waits before the next try; false means that the node ends or the client
-// has left.
+// pause waits before the next attempt. It returns false if the node is closing or the client has disconnected.
 func (r *clientReceive) pause(ctx context.Context, tenure *tenure) bool {
 	if r.group.groupCommitter.isClosed() {
 		return false
@@ -168,21 +185,21 @@ func (r *clientReceive) pause(ctx context.Context, tenure *tenure) bool {
 	return true
 }
 
-// waits are the receives of this node's clients that stand at another member.
+// waits is the registry, by wait ID, of the receives that this node has forwarded to another member.
 type waits struct {
 	mu   sync.Mutex
 	last uint64
 	open map[uint64]*remoteWait
-	pool sync.Pool // of *remoteWait
+	pool sync.Pool // pool of *remoteWait
 }
 
-// remoteWait is where the leader asks about one of them.
+// remoteWait passes the leader's notifications to the goroutine of one forwarded receive.
 type remoteWait struct {
 	news  chan turnCall
 	timer *time.Timer
 }
 
-// enter gives a wait its number.
+// enter registers a new wait and returns its ID.
 func (w *waits) enter() (uint64, *remoteWait) {
 	wait, ok := w.pool.Get().(*remoteWait)
 	if !ok {
@@ -209,7 +226,7 @@ func (w *waits) find(id uint64) *remoteWait {
 	return w.open[id]
 }
 
-// there has the receive wait at another member.
+// there forwards the receive to another member and waits for the result.
 func (r *clientReceive) there(ctx context.Context, tenure *tenure, to peer.Target) (raftfsm.Outcome, error) {
 	if !r.enlist() {
 		return raftfsm.Outcome{}, ErrNoLeader
@@ -236,19 +253,19 @@ func (r *clientReceive) there(ctx context.Context, tenure *tenure, to peer.Targe
 	return outcome, err
 }
 
-// remoteReceive is a receive while it stands at another member.
+// remoteReceive is one attempt of a clientReceive that has been forwarded to another member.
 type remoteReceive struct {
 	*clientReceive
 	id      uint64
 	wait    *remoteWait
 	pending *peer.Pending
 	tenure  *tenure
-	granted bool   // it was told to go on when it had its turn
-	gone    bool   // its client has left
-	leader  string // as the other member says
+	granted bool   // this node has accepted a turn, so the leader may propose the receive
+	gone    bool   // the client has disconnected, or this node is draining
+	leader  string // leader hint from the response
 }
 
-// await returns the answer.
+// await handles the leader's notifications until the response arrives or the wait is abandoned.
 func (v *remoteReceive) await(ctx context.Context) (raftfsm.Outcome, error) {
 	drained := v.drained
 	v.wait.timer.Reset(v.nextLook())
@@ -273,7 +290,7 @@ func (v *remoteReceive) await(ctx context.Context) (raftfsm.Outcome, error) {
 			if v.idle() {
 				return v.leave(context.Canceled)
 			}
-			drained = nil // it ends when it is parked
+			drained = nil // the receive may be executing; leave once it is parked
 		case <-v.tenure.ctx.Done():
 			return v.result(v.pending.Cancel(errTenureOver))
 		case <-ctx.Done():
@@ -282,7 +299,7 @@ func (v *remoteReceive) await(ctx context.Context) (raftfsm.Outcome, error) {
 	}
 }
 
-// nextLook is when the client is looked at, or the wait is over.
+// nextLook returns the time until the next check of the client's connection or of the deadline.
 func (v *remoteReceive) nextLook() time.Duration {
 	if left := v.limit + responseGrace - v.waitedFor(); left > 0 {
 		return min(line.LookEvery, left+time.Millisecond)
@@ -290,16 +307,16 @@ func (v *remoteReceive) nextLook() time.Duration {
 	return line.LookEvery
 }
 
-// idle reports whether the receive certainly waits: nothing is executed for it.
+// idle reports whether the receive is known to be parked, so that it cannot be executing.
 func (v *remoteReceive) idle() bool { return v.proven && v.origin.Number == 0 }
 
-// leave gives the wait up; the answer is empty, whatever the other member does.
+// leave cancels the forwarded call and returns an empty result, whatever the other member does.
 func (v *remoteReceive) leave(reason error) (raftfsm.Outcome, error) {
-	_, _ = v.pending.Cancel(reason) // nobody wants the answer
+	_, _ = v.pending.Cancel(reason) // the response is no longer needed
 	return raftfsm.Outcome{}, nil
 }
 
-// result is what came of the call.
+// result converts the response or error of the forwarded call to the result of this attempt.
 func (v *remoteReceive) result(response []byte, err error) (raftfsm.Outcome, error) {
 	if err != nil {
 		if v.idle() {
@@ -310,10 +327,10 @@ func (v *remoteReceive) result(response []byte, err error) (raftfsm.Outcome, err
 	outcome, leader, err := v.readResponse(response)
 	v.leader = leader
 	if errors.Is(err, ErrOutcomeUnknown) && v.idle() {
-		err = ErrNoLeader // as the member says that passed the receive on
+		err = ErrNoLeader // a relay reports an unknown outcome, but a parked receive was not executed
 	}
 	if v.granted && (err == nil || errors.Is(err, ErrNoLeader)) {
-		v.maybe = false // what was granted was executed now, or not at all
+		v.maybe = false // the leader has reported whether it executed the granted turn
 	}
 	if err == nil {
 		err = v.refusal(v.gateway, &outcome)
@@ -321,11 +338,11 @@ func (v *remoteReceive) result(response []byte, err error) (raftfsm.Outcome, err
 	return outcome, err
 }
 
-// hear takes news in. For its turn the receive gets a new number: from then on it
-// may be executed.
+// hear handles a notification from the leader. To accept a turn it assigns the receive a new operation number, after
+// which the receive may be executed.
 func (v *remoteReceive) hear(news turnCall) turnResponse {
 	if news.id != v.id {
-		return turnResponse{} // of somebody who has left
+		return turnResponse{} // meant for an earlier user of this pooled wait
 	}
 	v.isParked(news.number)
 	if news.kind == newsParked {

@@ -9,33 +9,32 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// turnTimeout is how long a member may take to say whether the client of a receive is
-// still there.
+// turnTimeout is how long the leader waits for a member to confirm that a long poll's client is still connected.
 const turnTimeout = time.Second
 
-// newsKind is what the leader tells of a receive that waits.
+// newsKind is the type of a notification from the leader about a forwarded long poll.
 type newsKind byte
 
 const (
-	newsParked newsKind = iota + 1 // nothing was available; its number is not in use any more
-	newsTurn                       // it has its turn, if its client is still there
+	newsParked newsKind = iota + 1 // no messages were available, so the poll waits and its operation number is unused
+	newsTurn                       // the poll may receive now, if its client is still connected
 )
 
-// turnCall is such a telling.
+// turnCall is a notification from the leader to the client's node about a forwarded long poll.
 type turnCall struct {
 	kind     newsKind
-	id       uint64 // of the wait
-	number   uint64 // that it had
+	id       uint64 // wait ID on the notified node
+	number   uint64 // operation number that the poll had until now
 	response chan turnResponse
 }
 
-// turnResponse says whether the receive is to be proposed, and as which operation.
+// turnResponse tells the leader whether to propose the receive, and under which operation number.
 type turnResponse struct {
 	goOn   bool
 	origin raftfsm.Origin
 }
 
-// handleTurn is the peer.Handler of news about receives that wait.
+// handleTurn is the peer.Handler for the leader's notifications about forwarded long polls.
 func (g *gateway) handleTurn(ctx context.Context, _ string, request []byte) []byte {
 	r := callReader{data: request}
 	format, kind := r.byte(), newsKind(r.byte())
@@ -65,7 +64,7 @@ func appendTurnResponse(dst []byte, a turnResponse) []byte {
 	return raftfsm.AppendOperation(append(dst, 1), a.origin, nil)
 }
 
-// sendTurn tells a member news of a receive of its client's, and returns what it says.
+// sendTurn notifies a member about a long poll that it forwarded, and returns the member's response.
 func (g *gateway) sendTurn(ctx context.Context, to peer.Target, news turnCall) turnResponse {
 	ctx, cancel := context.WithTimeout(ctx, turnTimeout)
 	defer cancel()

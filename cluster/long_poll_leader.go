@@ -12,17 +12,17 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// forwardedReceive is a receive of another member's client in the line of this one.
+// forwardedReceive is the leader's side of a receive that another member forwarded (see clientReceive).
 type forwardedReceive struct {
 	*gateway
 	from   peer.Target
-	id     uint64 // of the wait, there
+	id     uint64 // wait ID on the forwarding member
 	origin raftfsm.Origin
 	left   time.Duration
 	began  time.Duration
 }
 
-// handleReceive is the peer.Handler of receives.
+// handleReceive is the peer.Handler for forwarded receives.
 func (g *gateway) handleReceive(ctx context.Context, from string, request []byte) []byte {
 	r := callReader{data: request}
 	call := receiveCall{proposalCall: r.head()}
@@ -33,7 +33,7 @@ func (g *gateway) handleReceive(ctx context.Context, from string, request []byte
 	}
 	command, err := g.services.DecodeGuarded(op.Command)
 	command, premises := raftfsm.Unguard(command)
-	if premises == nil { // of a member before state version 3, to which access is open
+	if premises == nil { // the sender predates state version 3, and treats access as open
 		premises = new(raftfsm.Premises)
 	}
 	c, ok := command.(sqs.ReceiveMessage)
@@ -62,16 +62,15 @@ func (v *forwardedReceive) propose(ctx context.Context, c raftfsm.Command) (raft
 	return v.group.proposeOnce(ctx, c, v.origin, v.left-(v.elapsed()-v.began))
 }
 
-// parked tells the member of the client. It does not wait for the answer: if it is
-// lost, the number stays in use for longer than it must.
+// parked notifies the client's node that the receive is waiting. It does not wait for a response: a lost notification
+// only keeps the operation number open for longer.
 func (v *forwardedReceive) parked() {
 	news := turnCall{kind: newsParked, id: v.id, number: v.origin.Number}
 	go v.sendTurn(context.Background(), v.from, news)
 }
 
-// turn asks the member of the client whether that is still there, and takes the
-// number under which the receive is to be proposed. A member that is down is not asked:
-// each of its receives would hold up those behind it for turnTimeout.
+// turn asks the client's node whether the client is still connected, and gets the operation number for the proposal. A
+// member that is down is not asked, because each of its polls would block the polls behind it for turnTimeout.
 func (v *forwardedReceive) turn(ctx context.Context) bool {
 	if !v.members.isUp(v.from.Name) {
 		return false

@@ -6,10 +6,10 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// removeOldMasterKeys completes a rotation: master keys that have left the key file stop opening
-// the data directory. It waits until the node is ready and can decrypt the secrets. Otherwise a key
-// that was removed too early would leave the secrets and the directory under different keys, and
-// going back to the previous file would not help.
+// removeOldMasterKeys completes a key rotation: master keys that were removed from the key file can no longer decrypt
+// the data directory. It first waits until the node is ready and can decrypt the secrets. Otherwise, removing a key too
+// early would leave the secrets and the directory under different keys, and restoring the previous key file would not
+// help.
 func (n *Node) removeOldMasterKeys(ctx context.Context) {
 	if !n.stores.Encrypted {
 		return

@@ -12,18 +12,18 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// MemberAction is what is to be done with a member.
+// MemberAction is the kind of a membership change.
 type MemberAction string
 
 // The actions of a MemberChange.
 const (
 	AddMember     MemberAction = "add"     // an empty node joins
-	RemoveMember  MemberAction = "remove"  // a member leaves for good
-	ReplaceMember MemberAction = "replace" // an empty node takes the place of the member of its name
-	MoveMember    MemberAction = "move"    // a member has another address
+	RemoveMember  MemberAction = "remove"  // a member leaves permanently
+	ReplaceMember MemberAction = "replace" // an empty node replaces the member with the same name
+	MoveMember    MemberAction = "move"    // a member changes its address
 )
 
-// MemberChange is a change of the members that an operator asks for.
+// MemberChange is a membership change that an operator requests.
 type MemberChange struct {
 	Action  MemberAction `json:"action"`
 	Name    string       `json:"name"`
@@ -33,46 +33,46 @@ type MemberChange struct {
 	AllowPlain bool `json:"allow_plain,omitempty"`
 }
 
-// MemberStage is how far a MemberChange is.
+// MemberStage is the current stage of a MemberChange.
 type MemberStage string
 
 // The stages of a MemberChange.
 const (
-	StageWaiting    MemberStage = "waiting"     // for what Detail says, which may need the operator
-	StageLeaving    MemberStage = "leaving"     // the member gives up its clients and its leadership
-	StageCatchingUp MemberStage = "catching-up" // before the node gets its vote, or records its address
+	StageWaiting    MemberStage = "waiting"     // blocked on what Detail describes, which may need the operator
+	StageLeaving    MemberStage = "leaving"     // the member is shedding its clients and its leadership
+	StageCatchingUp MemberStage = "catching-up" // the node must catch up before it is promoted or records its address
 	StageDone       MemberStage = "done"
 )
 
-// MemberProgress tells how far a MemberChange is.
+// MemberProgress reports the progress of a MemberChange.
 type MemberProgress struct {
 	Stage  MemberStage `json:"stage"`
-	Detail string      `json:"detail"` // for operators
-	// Applied and Goal are the indexes that a node which catches up, and the leader, have applied.
+	Detail string      `json:"detail"` // explanation for operators
+	// While a node catches up, Applied is its applied index and Goal is the leader's.
 	Applied uint64 `json:"applied,omitempty"`
 	Goal    uint64 `json:"goal,omitempty"`
 }
 
-// MemberRefusal is why a MemberChange is refused.
+// MemberRefusal is the reason why a MemberChange was rejected.
 type MemberRefusal string
 
 // The reasons of a MemberError.
 const (
-	RefusedInvalid  MemberRefusal = "invalid"        // action, name or address cannot be
-	RefusedUnknown  MemberRefusal = "unknown-member" // there is none to move
-	RefusedConflict MemberRefusal = "conflict"       // a member has the name or the address
+	RefusedInvalid  MemberRefusal = "invalid"        // the action, name or address is invalid
+	RefusedUnknown  MemberRefusal = "unknown-member" // the member to move does not exist
+	RefusedConflict MemberRefusal = "conflict"       // the name or address belongs to an existing member
 	RefusedNotEmpty MemberRefusal = "not-empty"      // the node that is to join has data
 	RefusedQuorum   MemberRefusal = "quorum"         // too few voters would be up
-	RefusedVersion  MemberRefusal = "version"        // an older program could be a member
-	RefusedAlone    MemberRefusal = "alone"          // this node has no peer port, or is no member
+	RefusedVersion  MemberRefusal = "version"        // a member runs an older release, or could return with one
+	RefusedAlone    MemberRefusal = "alone"          // this node has no peer port, or is not a member
 
 	RefusedNotEncrypted MemberRefusal = "not-encrypted" // the node that is to join would be the only unencrypted member
 )
 
-// MemberError is the refusal of a MemberChange. The call that returns it has changed nothing.
+// MemberError is the error for a rejected MemberChange. The call that returns it has changed nothing.
 type MemberError struct {
 	Reason  MemberRefusal `json:"reason"`
-	Message string        `json:"message"` // with what to do
+	Message string        `json:"message"` // includes advice for the operator
 }
 
 func (e *MemberError) Error() string { return e.Message }
@@ -85,7 +85,7 @@ func atStage(stage MemberStage, format string, args ...any) MemberProgress {
 	return MemberProgress{Stage: stage, Detail: fmt.Sprintf(format, args...)}
 }
 
-// memberCommand is the command line of a change, as a message names it.
+// memberCommand formats the CLI command for a membership change, for use in messages.
 func memberCommand(action MemberAction, t peer.Target) string {
 	if t.Address == "" {
 		t.Address = "HOST:PORT"
@@ -98,14 +98,14 @@ func memberCommandElsewhere(action MemberAction, t peer.Target) string {
 	return memberCommand(action, t) + " with --admin set to another member"
 }
 
-// replaceAdvice is the way back for a member whose data is of no use any more.
+// replaceAdvice tells the operator how to replace a member whose data is unusable.
 func replaceAdvice(t peer.Target) string {
 	return "start it with an empty data directory and run " + memberCommandElsewhere(ReplaceMember, t)
 }
 
 func (c MemberChange) target() peer.Target { return peer.Target{Name: c.Name, Address: c.Address} }
 
-// hostName matches names and IP addresses, also those with a zone.
+// hostName matches host names and IP addresses, including IPv6 addresses with a zone.
 var hostName = regexp.MustCompile(`^[A-Za-z0-9._:%-]{1,255}$`)
 
 func (c MemberChange) check() error {
@@ -124,12 +124,11 @@ func (c MemberChange) check() error {
 	return refuseChange(RefusedInvalid, "action %q: expected add, remove, replace or move", c.Action)
 }
 
-// ChangeMembers has the leader take the next step of a change, and tells how far that is. The
-// caller repeats it until StageDone. Each step follows from the members as they are, so a change
-// may be repeated, or taken up through another member, at any time.
+// ChangeMembers has the leader take the next step of a membership change, and returns the progress. The caller repeats
+// it until StageDone. Each step is derived from the current configuration, so a change can be retried, or resumed
+// through another member, at any time.
 //
-// The error is a *MemberError, or ErrNoLeader after Config.RequestTimeout; a step may have been
-// taken then.
+// The error is a *MemberError, or ErrNoLeader after Config.RequestTimeout, in which case a step may have been taken.
 func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgress, error) {
 	if err := c.check(); err != nil {
 		return MemberProgress{}, err
@@ -164,8 +163,8 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 	return MemberProgress{}, refuseChange(RefusedAlone, "%s was removed from its cluster: set --admin to the admin port of a member", n.config.NodeName)
 }
 
-// whomToAsk is the leader, or all members if there is none: perhaps for want of the address that a
-// move tells them.
+// whomToAsk returns the leader, or all members if there is none. The election may be failing only because the members
+// lack the new address that a move request gives them.
 func (n *Node) whomToAsk() []peer.Target {
 	if r := n.gateway.tenure.Load(); r.known {
 		return []peer.Target{r.leader}
@@ -173,7 +172,7 @@ func (n *Node) whomToAsk() []peer.Target {
 	return append([]peer.Target{n.members.self}, n.members.others()...)
 }
 
-// stepResponse is what a member answers to a MemberChange; nothing unless it leads.
+// stepResponse is a member's response to a MemberChange. It is empty unless the member is the leader.
 type stepResponse struct {
 	Progress MemberProgress `json:"progress,omitzero"`
 	Refusal  *MemberError   `json:"refusal,omitempty"`
@@ -196,7 +195,6 @@ func (n *Node) askForStep(ctx context.Context, to peer.Target, c MemberChange) (
 	return response
 }
 
-// handleChange is the peer.Handler of askForStep.
 func (n *Node) handleChange(ctx context.Context, _ string, request []byte) []byte {
 	var c MemberChange
 	if json.Unmarshal(request, &c) != nil || c.check() != nil {
@@ -222,7 +220,7 @@ func (n *Node) takeStep(ctx context.Context, c MemberChange) stepResponse {
 	return stepResponse{Progress: progress}
 }
 
-// plainJSON encodes a value of numbers and strings, which cannot fail.
+// plainJSON encodes v, which must consist of types whose encoding cannot fail, such as numbers and strings.
 func plainJSON(v any) []byte {
 	text, err := json.Marshal(v)
 	if err != nil {

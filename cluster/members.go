@@ -13,44 +13,43 @@ import (
 )
 
 const (
-	// upFor is how long a member counts as up after its last answer.
+	// upFor is how long a member counts as up after its last ping response.
 	upFor = time.Second
 
-	// appliedFor is how long the index that a member said it has applied counts
-	// for what the log must keep.
+	// appliedFor is how long a member's last reported applied index counts toward log retention.
 	appliedFor = 10 * time.Minute
 )
 
-// members is who the members are, by raft's configuration, and what this node knows of
-// the others from their answers to its pings. It is safe for concurrent use.
+// members tracks the membership in Raft's configuration and each other member's latest ping response. It is safe for
+// concurrent use.
 type members struct {
 	self    peer.Target
-	told    roster // by --cluster; the members until raft has a configuration
+	told    roster // members listed in --cluster, used until Raft has a configuration
 	elapsed func() time.Duration
 
 	mu            sync.Mutex
-	configuration func() []raft.Server  // raft's latest
-	counted       func(others []string) // hears who the other voters are
-	servers       []raft.Server         // of which seats was made
+	configuration func() []raft.Server  // returns Raft's latest configuration
+	counted       func(others []string) // called with the other voters when the configuration changes
+	servers       []raft.Server         // configuration from which seats was built
 	seats         roster
 	reseated      chan struct{} // closed when seats changes
 
-	found     map[string]string        // the address at which each has answered last; by name
-	suggested map[string]string        // see suggest; by name
-	heard     map[string]report        // the newest of each; by name
-	fails     map[string]error         // why those do not answer that did not the last time; by name
-	calls     map[string]time.Duration // when each has called this node last, or when that was to be expected
-	term      uint64                   // of the newest leader that was heard
+	found     map[string]string        // address at which each member last responded, by name
+	suggested map[string]string        // addresses recorded by suggest, by name
+	heard     map[string]report        // latest ping response, by name
+	fails     map[string]error         // error of the latest ping if it failed, by name
+	calls     map[string]time.Duration // when each member last pinged this node, or last came up
+	term      uint64                   // term of the newest leader that has responded to a ping
 }
 
-// report is a pong and when it came, by elapsed.
+// report is a ping response with its arrival time on the elapsed clock and the member's replication progress.
 type report struct {
 	pong
 	at  time.Duration
-	lag uint64 // entries that this node had applied when it asked, and the member had not
+	lag uint64 // number of entries by which the member's applied index trails goal
 
-	goal    uint64 // index that this node had applied when it asked
-	keepsUp bool   // it has applied the goal of the answer before
+	goal    uint64 // this node's applied index when it sent the ping
+	keepsUp bool   // the member has applied the goal of the previous ping
 
 	// The member has yet to apply the index milestone, which this node had applied at milestoneAt.
 	milestone   uint64
@@ -76,7 +75,7 @@ func newMembers(self string, told []peer.Target, elapsed func() time.Duration) *
 	return m
 }
 
-// follow has the members be those of raft's configuration from now on.
+// follow makes Raft's configuration, instead of --cluster, the source of the membership.
 func (m *members) follow(configuration func() []raft.Server, counted func(others []string)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -84,14 +83,14 @@ func (m *members) follow(configuration func() []raft.Server, counted func(others
 	m.reseat()
 }
 
-// roster are the members as of now. Raft is asked each time, so that no majority is
-// counted among other voters than its own.
+// roster returns the current members. It queries Raft on every call, so that majorities are always counted among Raft's
+// own voters.
 func (m *members) roster() roster {
 	seats, _ := m.watch()
 	return seats
 }
 
-// watch is roster, with a channel that is closed when somebody has found it changed.
+// watch is like roster, and also returns a channel that is closed when a later call detects a membership change.
 func (m *members) watch() (roster, <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -99,7 +98,7 @@ func (m *members) watch() (roster, <-chan struct{}) {
 	return m.seats, m.reseated
 }
 
-// reseat takes in raft's configuration, and forgets those who have left. The caller holds mu.
+// reseat rebuilds seats from Raft's configuration, and forgets members that have left. The caller holds mu.
 func (m *members) reseat() {
 	servers := m.configuration()
 	if len(servers) == 0 || slices.Equal(servers, m.servers) {
@@ -121,9 +120,9 @@ func (m *members) reseat() {
 	m.reseated = make(chan struct{})
 }
 
-// each runs a loop for every other member, for as long as it is one and ctx is not done.
+// each runs loop in a goroutine for every other member, until that member is removed or ctx is done.
 func (m *members) each(ctx context.Context, loop func(ctx context.Context, name string)) {
-	running := map[seat]func(){} // ends the loop, and waits for that
+	running := map[seat]func(){} // each function cancels its loop and waits for it
 	for {
 		seats, reseated := m.watch()
 		over := ctx.Err() != nil
@@ -137,7 +136,7 @@ func (m *members) each(ctx context.Context, loop func(ctx context.Context, name 
 			return
 		}
 		for _, s := range seats.without(m.self.Name) {
-			s.Address, s.votes = "", false // it is the same member when these change
+			s.Address, s.votes = "", false // a move or promotion must not restart the loop
 			if running[s] == nil {
 				ctx, cancel := context.WithCancel(ctx)
 				var ended sync.WaitGroup
@@ -160,9 +159,8 @@ func (m *members) isOnlyVoter() bool { return m.hasMajority(nobody) }
 
 func nobody(string) bool { return false }
 
-// record takes in an answer. Applied is what this node had applied when it asked. After
-// a time without answers, in which this node may have stood still, the member's own
-// calls are to be expected from now on.
+// record stores a ping response. applied is this node's applied index when it sent the ping. After a gap in the
+// responses, during which this node may have been paused, the timer for isUnreachedBy restarts.
 func (m *members) record(p pong, applied uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -181,36 +179,35 @@ func (m *members) record(p pong, applied uint64) {
 	m.heard[p.Name] = r
 }
 
-// fail notes that a member did not answer.
+// fail records that a ping to a member failed.
 func (m *members) fail(name string, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.fails[name] = err
 }
 
-// silent is why a member did not answer the last time; nil if it did.
+// silent returns the error of the latest ping to a member, or nil if the member responded.
 func (m *members) silent(name string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.fails[name]
 }
 
-// called notes that a member has reached this node.
+// called records that a member has pinged this node.
 func (m *members) called(by string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.calls[by] = m.elapsed()
 }
 
-// isUnreachedBy reports whether a member, which answers this node, has not reached it
-// for deafAfter.
+// isUnreachedBy reports whether a member that responds to this node's pings has not pinged this node for deafAfter.
 func (m *members) isUnreachedBy(name string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.elapsed()-m.calls[name] > deafAfter
 }
 
-// isNewLeader reports whether p is the first pong of a leader in its term.
+// isNewLeader reports whether p is the first ping response from the leader of a new term, and records that term.
 func (m *members) isNewLeader(p pong) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -221,7 +218,7 @@ func (m *members) isNewLeader(p pong) bool {
 	return true
 }
 
-// newest is the newest answer of a member; false if it has never answered.
+// newest returns a member's latest ping response, or false if it has never responded.
 func (m *members) newest(name string) (report, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -229,23 +226,23 @@ func (m *members) newest(name string) (report, bool) {
 	return r, ok
 }
 
-// isUp reports whether a member answered within upFor.
+// isUp reports whether a member has responded to a ping within upFor.
 func (m *members) isUp(name string) bool {
 	r, ok := m.newest(name)
 	return ok && m.elapsed()-r.at <= upFor
 }
 
-// keepingUp is the newest answer of a member, and whether it is up, ready, and at most one
-// ping behind this node.
+// keepingUp returns a member's latest ping response, and whether the member is up, ready, and at most one ping behind
+// this node.
 func (m *members) keepingUp(name string) (pong, bool) {
 	r, _ := m.newest(name)
 	return r.pong, m.isUp(name) && r.Ready && r.keepsUp
 }
 
-// up are the newest answers of the members that answered within upFor, by name.
+// up returns the latest ping responses of the members that are up, sorted by name.
 func (m *members) up() []pong { return m.within(upFor) }
 
-// within are the newest answers that are no older than age, by name.
+// within returns the members' latest ping responses that are no older than age, sorted by name.
 func (m *members) within(age time.Duration) []pong {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -259,19 +256,18 @@ func (m *members) within(age time.Duration) []pong {
 	return pongs
 }
 
-// votersUp are the answers in up of those who vote in seats.
+// votersUp is like up, but includes only the voters in seats.
 func (m *members) votersUp(seats roster) []pong {
 	return slices.DeleteFunc(m.up(), func(p pong) bool { return !seats.votes(p.Name) })
 }
 
-// hasMajority reports whether this node and the others who agree are more than half of
-// the voters.
+// hasMajority reports whether this node and the members for which agrees is true form a majority of the voters.
 func (m *members) hasMajority(agrees func(name string) bool) bool {
 	return m.roster().isMajority(func(name string) bool { return name == m.self.Name || agrees(name) })
 }
 
-// lowestApplied is the lowest index that another member said it has applied in
-// the last ten minutes, and own if that is lower: from there on the log is needed.
+// lowestApplied returns the minimum of own and the applied indexes that other members have reported within appliedFor.
+// The log is needed from that index on.
 func (m *members) lowestApplied(own uint64) uint64 {
 	for _, p := range m.within(appliedFor) {
 		own = min(own, p.Applied)
@@ -279,8 +275,8 @@ func (m *members) lowestApplied(own uint64) uint64 {
 	return own
 }
 
-// successor is the voter that is to take over the leadership: of those that are up
-// and not draining the one whose log reaches furthest, preferably without a reason not to lead.
+// successor picks the target of a leadership transfer: the voter with the longest log among those that are up and not
+// draining. It prefers voters that report no reason not to lead.
 func (m *members) successor() (pong, bool) {
 	pongs := slices.DeleteFunc(m.votersUp(m.roster()), func(p pong) bool { return p.Draining || p.RaftID == "" })
 	if len(pongs) == 0 {
@@ -292,8 +288,8 @@ func (m *members) successor() (pong, bool) {
 	return slices.MaxFunc(pongs, func(a, b pong) int { return cmp.Compare(a.Last, b.Last) }), true
 }
 
-// lowDisk reports whether isShort holds for the disks of a majority, this node's included. A minority
-// of full disks throttles nothing: those members stop, and the others go on.
+// lowDisk reports whether isShort holds for the disks of a majority of the voters, counting this node. A minority of
+// full disks causes no backpressure: those members exit, and the others continue.
 func (m *members) lowDisk(own diskState, isShort func(diskState) bool) bool {
 	return m.roster().isMajority(func(name string) bool {
 		if name == m.self.Name {

@@ -11,14 +11,14 @@ import (
 	"holdfast.internal/internal/cluster/metricstore"
 )
 
-// metricHistoryFile is where a data directory has the metric history.
+// metricHistoryFile is the name of the metric history file in the data directory.
 const metricHistoryFile = "metric-history"
 
 // MetricStore returns the history of the metrics of Config.Metrics, as this node has recorded them.
 func (n *Node) MetricStore() *metricstore.Store { return n.metricStore }
 
-// AwaitMinute waits until this node has closed a minute of its metric history that is later than
-// after, and returns the newest one. It reports false if ctx ends first.
+// AwaitMinute waits until this node has finished recording a minute later than after, and returns the newest finished
+// minute. It returns false if ctx ends first.
 func (n *Node) AwaitMinute(ctx context.Context, after metricstore.Minute) (metricstore.Minute, bool) {
 	return n.recorder.Load().AwaitMinute(ctx, after)
 }
@@ -28,7 +28,7 @@ func (n *Node) SetMetricReader(schema string, read metricrecorder.Reader) {
 	n.recorder.Load().SetReader(schema, read)
 }
 
-// openMetricStore must precede the replay of the log, which adds custom metrics.
+// openMetricStore opens the metric history. It must run before the log is replayed, because replay adds custom metrics.
 func (n *Node) openMetricStore(id store.Identity) (*metricstore.Store, error) {
 	c := &n.config
 	schemas := metricrecorder.Schemas(c.Metrics)
@@ -78,7 +78,7 @@ func (m metricMembers) Call(ctx context.Context, request []byte) map[string][]by
 	var calls sync.WaitGroup
 	for i, s := range others {
 		calls.Go(func() {
-			responses[i], _ = n.port.Call(ctx, n.members.locate(s), peer.MethodLocalCounts, request) // the recorder copes without it
+			responses[i], _ = n.port.Call(ctx, n.members.locate(s), peer.MethodLocalCounts, request) // the recorder tolerates a missing response
 		})
 	}
 	calls.Wait()

@@ -4,20 +4,20 @@ import "holdfast.internal/sqs"
 
 // Metrics are counters since the process began, for the metrics endpoint.
 type Metrics struct {
-	Commands      uint64 // that went into entries
-	Entries       uint64 // proposed; Commands/Entries is what coalescing yields
+	Commands      uint64 // commands packed into entries
+	Entries       uint64 // entries proposed; Commands/Entries is the average group commit size
 	EntryBytes    uint64
-	Refused       uint64 // growing commands that admission refused
+	Refused       uint64 // state-growing commands rejected by backpressure
 	LeaderChanges uint64
 	Snapshots     uint64
-	Panics        uint64 // of commands
+	Panics        uint64 // commands that panicked in the state machine
 	Fsyncs        Histogram
-	// EmptyReceives counts the empty answers per queue. They are no part of the
-	// state, since most of them leave no entry.
+	// EmptyReceives counts empty receives per queue. The counts are not replicated, because most empty receives write
+	// no log entry.
 	EmptyReceives map[sqs.QueueKey]uint64
 }
 
-// Metrics reads the counters.
+// Metrics returns the current values of the counters.
 func (n *Node) Metrics() Metrics {
 	c := n.group.groupCommitter
 	return Metrics{

@@ -3,37 +3,37 @@ package cluster
 import "time"
 
 const (
-	// nearPercent of a limit is where the warning of it begins.
+	// nearPercent is the percentage of a limit above which the node warns.
 	nearPercent = 80
 
-	// nearHold is how long a warning outlasts its cause: heap and disk rise and fall with
+	// nearHold is how long a warning stays active after its cause has gone, because heap and disk usage fluctuate with
 	// every snapshot.
 	nearHold = time.Minute
 
-	// nearRepeat is how often the log repeats a warning that stands.
+	// nearRepeat is how often an active warning is logged again.
 	nearRepeat = time.Hour
 )
 
-// WarnedLimits are those of HoldReasons of which a node warns before it reaches them.
+// WarnedLimits returns the HoldReasons for which a node warns before it reaches the limit.
 func WarnedLimits() []string { return []string{HeldForDisk, HeldForMemory} }
 
 // isNear reports whether used is more than nearPercent of limit.
 func isNear(used, limit int64) bool { return used > limit/100*nearPercent }
 
-// isDiskNear reports whether a node has stored most of what it can, or has less room above
-// the reserve than the reserve itself. The size of the disk says nothing: others may share it.
+// isDiskNear reports whether the node has used most of the space available to it, or has less free space above the
+// reserve than the reserve itself. The disk's total size is ignored, because other applications may share the disk.
 func isDiskNear(stored, free, reserve int64) bool {
 	room := free - reserve
 	return room < reserve || isNear(stored, stored+room)
 }
 
-// warning is that of one limit. Its times are by Config.Elapsed.
+// warning is the state of the warning about one limit. Its times are on the Config.Elapsed clock.
 type warning struct {
 	stands     bool
-	seen, told time.Duration // when last
+	seen, told time.Duration // when the limit was last near, and when that was last logged
 }
 
-// observe takes in whether the limit is near now, and reports what the log is to say.
+// observe records whether the limit is near now, and reports whether to log a warning or an all-clear.
 func (w *warning) observe(near bool, now time.Duration) (warn, allClear bool) {
 	if near {
 		w.seen = now
@@ -49,8 +49,8 @@ func (w *warning) observe(near bool, now time.Duration) (warn, allClear bool) {
 	return false, false
 }
 
-// warnOfLimits logs which limits have come near, or are no longer, and returns those whose
-// warning stands.
+// warnOfLimits logs warnings and all-clears for the disk and memory limits, and returns the limits whose warning is
+// active.
 func (g *gauges) warnOfLimits(r reading) (near []string) {
 	now := g.elapsed()
 	switch warn, allClear := g.diskWarning.observe(r.nearDisk, now); {

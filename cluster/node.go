@@ -24,24 +24,23 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Node is one broker process: its data directory, its member of the raft group,
-// and its receivers in waiting. It is safe for concurrent use.
+// Node is one broker: its data directory, its Raft instance and its waiting long polls. It is safe for concurrent use.
 type Node struct {
 	config        Config
 	stores        *store.Stores
 	members       *members
-	port          *peer.Port    // nil if the node is alone
-	bootstrapper  *bootstrapper // nil if the node is alone
-	pings         *pings        // nil if the node is alone
+	port          *peer.Port    // nil on a single node
+	bootstrapper  *bootstrapper // nil on a single node
+	pings         *pings        // nil on a single node
 	readiness     readiness
 	peerAccess    peerAccess
 	departure     departure
-	reconfiguring chan struct{} // capacity 1: full while the members are being changed
+	reconfiguring chan struct{} // semaphore held during a step of a membership change
 	machine       *raftfsm.Machine
 	damage        *damage
 	integrity     integrity
 	group         *group
-	gateway       *gateway // nil if the node is alone
+	gateway       *gateway // nil on a single node
 	line          *line.Line
 	sizer         sizer
 	clock         *clock.Clock
@@ -55,17 +54,17 @@ type Node struct {
 	recorder      atomic.Pointer[metricrecorder.Recorder]
 	startedAt     time.Duration
 
-	// The parts of SQS, SNS and IAM that run on every node, or that compat.go needs.
+	// The parts of SQS, SNS and IAM that run on every node, or that builtin_services.go needs.
 	events   *eventlog.Log
 	tails    inspect.Tails
-	tracing  sync.Mutex // held by the one trace that runs
+	tracing  sync.Mutex // allows only one trace at a time
 	keyUses  keyusage.Recorder
 	firstKey signingkey.First
 	courier  *courier.Courier
 
-	aloneID   string // the cluster's, if the node is alone
+	aloneID   string // cluster ID of a single node
 	draining  atomic.Bool
-	unreached atomic.Bool // the leader does not reach this node, which reaches it
+	unreached atomic.Bool // this node can reach the leader, but the leader cannot reach it
 	stop      context.CancelFunc
 	loops     sync.WaitGroup
 	dying     sync.Once
@@ -73,18 +72,18 @@ type Node struct {
 	closed    error
 
 	versionConfirmed atomic.Bool  // see confirmVersion
-	drainTries       atomic.Int32 // calls of TryDrain under way
-	machineStalled   atomic.Int64 // see watchMachine; ns
+	drainTries       atomic.Int32 // number of TryDrain calls in progress
+	machineStalled   atomic.Int64 // how long the state machine has been stuck, in ns (see watchMachine)
 
 	bodies watchedBodies // unused by a node without a peer port
 
 	reporter atomic.Pointer[func() []byte]
-	keyFile  atomic.Value // keyFileState
+	keyFile  atomic.Value // holds a keyFileState
 
-	leaderQueries sync.Map // of leaderQueryFunc, by name
+	leaderQueries sync.Map // maps a query's name to its leaderQueryFunc
 }
 
-// clusterID is that of the cluster that the node is of; empty if there is none yet.
+// clusterID returns the ID of the node's cluster, or "" if it has not joined one yet.
 func (n *Node) clusterID() string {
 	if n.bootstrapper == nil {
 		return n.aloneID
@@ -92,15 +91,14 @@ func (n *Node) clusterID() string {
 	return n.bootstrapper.clusterID()
 }
 
-// Do has the leader execute a command and returns its outcome. A question, and a command
-// about a queue or topic that does not exist, are answered from its state without an entry,
-// and fail with ErrNoLeader only. Any of them may be a *raftfsm.Guarded, which is not kept.
+// Do has the leader execute a command and returns its outcome. Reads, and commands for a queue or topic that does not
+// exist, are served from the leader's state without a log entry, and fail only with ErrNoLeader. c may be a
+// *raftfsm.Guarded, which Do does not retain.
 //
-// A SendMessageBatch has one body
-// (sqs.AppendContent) per entry, and so has a PublishBatch (sns.AppendMessage); they are copied. An
-// *sqs.Error, *sns.Error or *raftfsm.SettingError in Outcome.Err is an answer; the
-// error is ErrNoLeader, ErrOutcomeUnknown, ErrOverloaded, or a fault. The deadline
-// is Config.RequestTimeout from now, or that of ctx if it is sooner.
+// SendMessageBatch (sqs.AppendContent) and PublishBatch (sns.AppendMessage) take one body per batch entry; the bodies
+// are copied. An *sqs.Error, *sns.Error or *raftfsm.SettingError is a regular response, returned in Outcome.Err. The
+// returned error is ErrNoLeader, ErrOutcomeUnknown, ErrOverloaded or an internal error. The deadline is
+// Config.RequestTimeout from now, or ctx's if that is sooner.
 func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
 	if n.group.isRemoved() {
 		return raftfsm.Outcome{}, errNoMember
@@ -134,22 +132,19 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 	return n.group.propose(ctx, c, bodies)
 }
 
-// Receive is ReceiveMessage while access is open. It waits for messages up to wait; a negative wait
-// stands for the queue's ReceiveMessageWaitTimeSeconds, and 0 is a short poll.
-// Waiting takes no entry in the log.
+// Receive implements ReceiveMessage for a cluster with open access. It waits up to wait for messages, without writing
+// to the log. A negative wait selects the queue's ReceiveMessageWaitTimeSeconds, and 0 is a short poll.
 //
-// While it waits it calls alive, which may be nil, once a second, and once more
-// when it has its turn. If alive reports false, or ctx is done while it waits,
-// nothing is received and the answer is empty.
+// While waiting, it calls alive, which may be nil, once a second and again just before receiving. If alive returns
+// false or ctx ends during the wait, nothing is received and the result is empty.
 //
-// The error is that of Do, or the *sqs.Error that the queue answers with; then
-// Delivery.Index is set.
+// It fails like Do, or with the queue's *sqs.Error, in which case Delivery.Index is set.
 func (n *Node) Receive(ctx context.Context, c sqs.ReceiveMessage, wait time.Duration, alive func() bool) (Delivery, error) {
 	return n.Poll(ctx, line.Poll{Command: c, Wait: wait, Alive: alive})
 }
 
-// Poll is Receive under premises. If they do not hold when it comes or when it has its turn, the
-// error is raftfsm.ErrOutdated.
+// Poll is like Receive, with the preconditions in p.Premises. It returns raftfsm.ErrOutdated if they do not hold when
+// the poll arrives or when it is about to receive.
 func (n *Node) Poll(ctx context.Context, p line.Poll) (Delivery, error) {
 	outcome, err := n.receive(ctx, p)
 	if err == nil {
@@ -157,7 +152,7 @@ func (n *Node) Poll(ctx context.Context, p line.Poll) (Delivery, error) {
 	}
 	switch {
 	case errors.Is(err, errReleased):
-		p.Wait, p.Waited = 0, 0 // or it would hold the memory for as long as it waits
+		p.Wait, p.Waited = 0, 0 // retry as a short poll, which cannot hold the reserved memory for long
 		return n.Poll(ctx, p)
 	case err != nil:
 		return Delivery{}, err
@@ -182,18 +177,15 @@ func (n *Node) receive(ctx context.Context, p line.Poll) (raftfsm.Outcome, error
 	return n.line.Receive(ctx, &p)
 }
 
-// ParseHandle reads a receipt handle; false for a text that no node of this
-// cluster has minted.
+// ParseHandle decodes a receipt handle. It returns false if no node of this cluster issued the handle.
 func (n *Node) ParseHandle(text string) (sqs.Receipt, bool) {
 	settings := n.machine.Settings()
 	return settings.ParseHandle(text)
 }
 
-// AwaitFormed waits until Settings are those of the cluster. A member that has
-// started reads its log only when it has heard from the others how much of it
-// holds; until then it knows neither region nor the keys of receipt handles. The
-// deadline is Config.RequestTimeout from now, or that of ctx if it is sooner; the error
-// is ErrNoLeader.
+// AwaitFormed waits until Settings returns the cluster's settings. A restarted member replays its log only after it
+// learns the commit index from the others, and until then knows neither the region nor the keys for receipt handles.
+// AwaitFormed returns ErrNoLeader after Config.RequestTimeout, or when ctx ends.
 func (n *Node) AwaitFormed(ctx context.Context) error {
 	select {
 	case <-n.machine.Formed():
@@ -213,15 +205,15 @@ func (n *Node) AwaitFormed(ctx context.Context) error {
 	}
 }
 
-// View calls f with the state that this node has applied, however old that is; call Sync first for a
-// linearizable read. No entry is applied until f returns, so f must be quick and keep nothing of the state.
+// View calls f with this node's applied state, which may be stale; call Sync first for a linearizable read. No entry is
+// applied until f returns, so f must be quick. It must not retain references to the state.
 func (n *Node) View(f func(raftfsm.View)) { n.machine.View(f) }
 
-// Settings are the replicated settings as of now; before AwaitFormed returns, defaults.
+// Settings returns the current replicated settings. Before AwaitFormed succeeds, they may be the defaults.
 func (n *Node) Settings() raftfsm.Settings { return n.machine.Settings() }
 
-// Now is cluster time as this node knows it, for Date headers and metrics. While the
-// node leads it never goes back; else it may, when the leader is heard.
+// Now returns this node's estimate of cluster time, for Date headers and metrics. It never decreases on the leader. On
+// a follower, it may decrease when the leader's time corrects the estimate.
 func (n *Node) Now() sqs.Time { return n.clock.Now() }
 
 // Joined reports whether the node was added to a running cluster, as opposed to having bootstrapped it.

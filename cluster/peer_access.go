@@ -7,9 +7,10 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// peerAccess is the newest state in which another node has reported that access is enforced. A node
-// that is behind may still see access as open, and an empty node has only the default. A report
-// counts until the node has applied as much. Silence does not end it: older releases report nothing.
+// peerAccess records the highest applied index at which another node has reported that access is enforced. It protects
+// a lagging node, which may still see access as open, and an empty node, which has only the default. A report holds
+// until this node has applied that index. Later responses without a report do not clear it, because older releases
+// never report.
 type peerAccess struct {
 	asked sync.Once
 
@@ -18,7 +19,7 @@ type peerAccess struct {
 	enforcedAt uint64
 }
 
-// note records another node's enforcedAt.
+// note records that another node enforces access as of its applied index enforcedAt; 0 means no report.
 func (a *peerAccess) note(clusterID string, enforcedAt uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -27,14 +28,15 @@ func (a *peerAccess) note(clusterID string, enforcedAt uint64) {
 	}
 }
 
-// isAheadOf reports whether access is enforced in a newer state. The ID of an empty node is "".
+// isAheadOf reports whether another node enforces access at an index above applied. An empty node passes "" as
+// clusterID.
 func (a *peerAccess) isAheadOf(clusterID string, applied uint64) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.enforcedAt > applied && (clusterID == "" || clusterID == a.clusterID)
 }
 
-// enforcedAt is the applied index if this node's state enforces access, and 0 otherwise.
+// enforcedAt returns the applied index if this node's state enforces access, and 0 otherwise.
 func (n *Node) enforcedAt() uint64 {
 	if applied := n.machine.AppliedIndex(); n.Settings().Access == raftfsm.PoliciesEnforce {
 		return applied

@@ -12,13 +12,13 @@ import (
 )
 
 const (
-	// raftPool is how many connections raft keeps to a member, raftIOTimeout how
-	// long one of its requests may take.
+	// raftPool is the number of connections that Raft keeps to each member, and raftIOTimeout is the timeout of one
+	// Raft RPC.
 	raftPool      = 3
 	raftIOTimeout = 3 * time.Second
 )
 
-// openPort makes the peer port and what talks through it. Nobody is served yet.
+// openPort creates the peer port and the components that use it. The port does not serve requests yet.
 func (n *Node) openPort(id store.Identity) {
 	c := n.config
 	n.bootstrapper = &bootstrapper{
@@ -57,7 +57,7 @@ func (n *Node) call(ctx context.Context, to peer.Target, method byte, request []
 	return n.port.Call(ctx, to, method, request)
 }
 
-// transport is what a raft talks to the other members with.
+// transport creates the network transport for a Raft instance.
 func (n *Node) transport() raftguard.Transport {
 	network := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: n.port.Raft(0), MaxPool: raftPool, MaxRPCsInFlight: raftguard.MaxRPCsInFlight, Timeout: raftIOTimeout,

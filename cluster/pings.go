@@ -16,69 +16,67 @@ import (
 )
 
 const (
-	// pingEvery is how often each member is asked how it is.
+	// pingEvery is how often each other member is pinged for its status.
 	pingEvery = 250 * time.Millisecond
 
-	// pingTimeout is how long it may take over the answer.
+	// pingTimeout is the timeout of one ping.
 	pingTimeout = time.Second
 
-	// pingGrace is how long a member that has never answered may take before it is
-	// warned of: nodes that are started together do not come up at once.
+	// pingGrace is how long to wait before warning about a member that has never responded. Nodes that are started
+	// together do not all come up at once.
 	pingGrace = 5 * time.Second
 
-	// freshTimeout is how long a new leader waits for what the others know of
-	// cluster time.
+	// freshTimeout is how long a new leader waits for the other members' estimates of cluster time.
 	freshTimeout = 250 * time.Millisecond
 )
 
-// pong is what a member says of itself when it is asked.
+// pong is a member's response to a ping: its current status.
 type pong struct {
 	Name      string `json:"name"`
 	RaftID    string `json:"raft_id"`
 	ClusterID string `json:"cluster_id"`
 	Version   string `json:"version"`
 	Term      uint64 `json:"term"`
-	Leader    string `json:"leader,omitempty"` // as it knows
-	Leads     bool   `json:"leads,omitempty"`  // and serves
+	Leader    string `json:"leader,omitempty"` // the leader that the member knows
+	Leads     bool   `json:"leads,omitempty"`  // the member is serving as the leader
 	Commit    uint64 `json:"commit"`
 	Applied   uint64 `json:"applied"`
 	Last      uint64 `json:"last"`
 	FreeDisk  int64  `json:"free_disk"`          // bytes
-	Reserve   int64  `json:"reserve,omitempty"`  // of its disk, bytes
-	LowDisk   bool   `json:"low_disk,omitempty"` // below its reserve
-	Ready     bool   `json:"ready,omitempty"`    // but for a commit stall
+	Reserve   int64  `json:"reserve,omitempty"`  // disk reserve, in bytes
+	LowDisk   bool   `json:"low_disk,omitempty"` // free space is below the reserve
+	Ready     bool   `json:"ready,omitempty"`    // readiness, ignoring any commit stall
 	Draining  bool   `json:"draining,omitempty"`
-	Stall     string `json:"stall,omitempty"` // why it cannot commit, if it is the leader
-	Unfit     string `json:"unfit,omitempty"` // see whyNotLead
+	Stall     string `json:"stall,omitempty"` // set by a leader: why it cannot commit
+	Unfit     string `json:"unfit,omitempty"` // why the member should not lead (see whyNotLead)
 
-	Ports    []string                `json:"ports,omitempty"` // its peer and admin ports
-	Supports uint32                  `json:"supports"`        // the newest state version that its program knows
-	InForce  uint32                  `json:"in_force"`        // the state version, as far as it has applied
-	Mark     raftfsm.Mark            `json:"mark"`            // the newest entry that it knows as committed
+	Ports    []string                `json:"ports,omitempty"` // the member's peer and admin ports
+	Supports uint32                  `json:"supports"`        // newest state version that the member's binary supports
+	InForce  uint32                  `json:"in_force"`        // state version of the member's applied state
+	Mark     raftfsm.Mark            `json:"mark"`            // newest entry that the member knows to be committed
 	Clock    clock.Reading           `json:"clock"`
-	Digests  []raftfsm.IndexedDigest `json:"digests,omitempty"` // the newest of the running digest
+	Digests  []raftfsm.IndexedDigest `json:"digests,omitempty"` // recent digests of the member's state
 
-	MasterKeys []string     `json:"master_keys,omitempty"` // their fingerprints
+	MasterKeys []string     `json:"master_keys,omitempty"` // fingerprints of the loaded master keys
 	KeyFile    keyFileState `json:"key_file,omitzero"`
-	Encrypted  bool         `json:"encrypted,omitempty"`   // its data directory
-	Console    string       `json:"console,omitempty"`     // Config.Console
-	EnforcedAt uint64       `json:"enforced_at,omitempty"` // see peerAccess
+	Encrypted  bool         `json:"encrypted,omitempty"`   // the member's data directory is encrypted
+	Console    string       `json:"console,omitempty"`     // address of the member's web console (Config.Console)
+	EnforcedAt uint64       `json:"enforced_at,omitempty"` // applied index if the member enforces access, or else 0 (see peerAccess)
 }
 
-// pings asks all other members how they are, all the time.
+// pings continuously polls all other members for their status.
 type pings struct {
 	members *members
 	call    func(ctx context.Context, to peer.Target, method byte, request []byte) ([]byte, error)
 	elapsed func() time.Duration
-	applied func() uint64                              // by this node
-	heard   func(p pong, sent, received time.Duration) // by elapsed
+	applied func() uint64                              // returns this node's applied index
+	heard   func(p pong, sent, received time.Duration) // called for each response, with times on the elapsed clock
 	log     *slog.Logger
 }
 
-// run pings until ctx is done.
 func (p *pings) run(ctx context.Context) { p.members.each(ctx, p.watch) }
 
-// watch pings one member.
+// watch pings one member every pingEvery until ctx is done.
 func (p *pings) watch(ctx context.Context, name string) {
 	ticker := time.NewTicker(pingEvery)
 	defer ticker.Stop()
@@ -103,8 +101,8 @@ func (p *pings) watch(ctx context.Context, name string) {
 	}
 }
 
-// seek pings a member, and if it does not answer, wherever else it may be. Of the errors
-// it prefers that of a node which is there and does not fit.
+// seek pings a member at first and, if that fails, at its other known addresses. If all fail, it prefers the error from
+// a node that responded but is incompatible or belongs to another cluster.
 func (p *pings) seek(ctx context.Context, first peer.Target) error {
 	failure := p.ping(ctx, first)
 	if failure == nil {
@@ -123,17 +121,17 @@ func (p *pings) seek(ctx context.Context, first peer.Target) error {
 	return failure
 }
 
-// contact logs whether a member answers: what has changed, in a line each.
+// contact logs each change in whether a member responds to pings.
 type contact struct {
 	to       peer.Target
-	since    time.Duration // by elapsed
+	since    time.Duration // when pinging began, on the elapsed clock
 	log      *slog.Logger
-	met      bool   // it has answered once
-	failures int    // since it did
-	said     string // why it does not answer; empty if nothing was logged
+	met      bool   // the member has responded at least once
+	failures int    // consecutive failed pings
+	said     string // failure reason that was last logged, if any
 }
 
-// note takes in how a ping ended, at a time by elapsed.
+// note records the result of a ping. now is on the elapsed clock.
 func (c *contact) note(err error, now time.Duration) {
 	if err == nil {
 		if !c.met || c.failures > 0 {
@@ -145,7 +143,7 @@ func (c *contact) note(err error, now time.Duration) {
 	c.failures++
 	reason := peer.Reason(err)
 	switch {
-	case reason == "" && c.failures == 1: // as its connections break; the next try may tell more
+	case reason == "" && c.failures == 1: // probably a broken connection; the next ping may give a better reason
 		return
 	case !c.met && now-c.since < pingGrace:
 		c.log.Debug("member has not responded yet", "member", c.to.Name, "address", c.to.Address, "err", err)
@@ -159,7 +157,7 @@ func (c *contact) note(err error, now time.Duration) {
 	}
 }
 
-// ping asks one member and takes in its answer.
+// ping pings one member and records its response.
 func (p *pings) ping(ctx context.Context, to peer.Target) error {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
@@ -173,9 +171,9 @@ func (p *pings) ping(ctx context.Context, to peer.Target) error {
 	if err := json.Unmarshal(response, &pong); err != nil {
 		return fmt.Errorf("decode ping response from %s: %w", to.Name, err)
 	}
-	pong.Name = to.Name // the port has checked who answers
+	pong.Name = to.Name // the peer port has verified this name
 	if s, ok := p.members.roster().named(to.Name); !ok || !s.is(pong.RaftID) {
-		return errOtherDir // on a connection from before a change
+		return errOtherDir // the connection predates a membership change
 	}
 	p.members.foundAt(to)
 	p.members.record(pong, applied)
@@ -183,15 +181,14 @@ func (p *pings) ping(ctx context.Context, to peer.Target) error {
 	return nil
 }
 
-// refresh asks all others at once, and returns when they have answered or their
-// time is over.
+// refresh pings all other members concurrently, and waits up to freshTimeout for their responses.
 func (p *pings) refresh(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, freshTimeout)
 	defer cancel()
 	p.askAll(ctx, p.members.roster().without(p.members.self.Name))
 }
 
-// askAll pings members at once, and returns those that have answered.
+// askAll pings the given members concurrently, and returns those that responded.
 func (p *pings) askAll(ctx context.Context, seats roster) roster {
 	errs := make([]error, len(seats))
 	var asked sync.WaitGroup
@@ -202,7 +199,7 @@ func (p *pings) askAll(ctx context.Context, seats roster) roster {
 	return seats.where(func(s seat) bool { return errs[slices.Index(seats, s)] == nil })
 }
 
-// pong is the peer.Handler of pings. Like heard, it must not wait for the state machine, which may be stuck.
+// pong is the peer.Handler for pings. Like Node.heard, it must not wait for the state machine, which may be stuck.
 func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 	n.members.called(from)
 	raft, r := n.group.raft.Load(), n.gauges.read()
@@ -224,10 +221,10 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 	return plainJSON(p)
 }
 
-// heard takes in what a member said of itself.
+// heard updates cluster time, the leader lease and readiness from a member's ping response, and checks for divergence.
 func (n *Node) heard(p pong, sent, received time.Duration) {
 	if n.group.history().Contradicts(p.Mark.History()) {
-		n.port.CloseConnectionsOf(p.Name) // the gate decides at the next hello
+		n.port.CloseConnectionsOf(p.Name) // the gate resolves the conflict at the next handshake
 		return
 	}
 	n.peerAccess.note(p.ClusterID, p.EnforcedAt)
@@ -253,8 +250,8 @@ func (n *Node) heard(p pong, sent, received time.Duration) {
 	n.endIfDiverged(n.machine.Digests())
 }
 
-// noticeUnreached notices that the leader answers this node and does not reach it,
-// as when it looks for it at another address than where it listens.
+// noticeUnreached warns if the leader responds to this node but cannot reach it, for example because the leader dials
+// an address where this node does not listen.
 func (n *Node) noticeUnreached(leader string) {
 	unreached := n.members.isUnreachedBy(leader)
 	if n.unreached.Swap(unreached) != unreached && unreached {

@@ -15,25 +15,25 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// position is what a node says of its data in the hello of a connection.
+// position describes a node's log and versions. Nodes exchange it in the connection handshake.
 type position struct {
 	RaftID  string          `json:"raft_id"`
 	Term    uint64          `json:"term"`
-	Last    uint64          `json:"last"` // index
+	Last    uint64          `json:"last"` // index of the last log entry
 	History raftfsm.History `json:"history"`
-	Led     bool            `json:"led,omitempty"` // it is part of a majority that has a leader
-	// Noted is what the other side has reported earlier, under each raft id of its name.
+	Led     bool            `json:"led,omitempty"` // the node is part of a majority that has a leader
+	// Noted is what the other side of the connection reported earlier, for each Raft ID that has had its name.
 	Noted []store.Note `json:"noted,omitempty"`
 
 	Membership membership `json:"membership,omitzero"`
-	JoinedAt   uint64     `json:"joined_at,omitempty"` // as in store.Identity
+	JoinedAt   uint64     `json:"joined_at,omitempty"` // index of the configuration that added the node; 0 for an initial member
 
-	InForce  uint32 `json:"in_force"` // state version
-	Supports uint32 `json:"supports"` // the newest one that its program knows
+	InForce  uint32 `json:"in_force"` // active state version
+	Supports uint32 `json:"supports"` // newest state version that the node's binary supports
 }
 
-// below returns the note that the position falls short of. Last indexes are not compared with
-// each other: a tail that was not committed is cut lawfully.
+// below returns the note, if any, in which the same node reported a higher term or commit index than p now has. Notes
+// hold commit indexes rather than last indexes, because an uncommitted tail may legitimately be truncated.
 func (p position) below(notes []store.Note) (store.Note, bool) {
 	for _, n := range notes {
 		if n.RaftID == p.RaftID && (p.Term < n.Term || p.Last < n.Committed) {
@@ -43,7 +43,7 @@ func (p position) below(notes []store.Note) (store.Note, bool) {
 	return store.Note{}, false
 }
 
-// staleDirAdvice is what the operator of a node on an older copy must know.
+// staleDirAdvice returns operator advice for a node that is running on a stale data directory.
 func staleDirAdvice(t peer.Target) string {
 	return "stop the node and put its latest data directory back, or " + replaceAdvice(t) + "; until then the other members need a quorum without it"
 }
@@ -53,13 +53,13 @@ var (
 	errNotUpgraded  = errors.New("the data directory of this node still has format 1")
 )
 
-// gate is the peer.Gate of a member. It keeps raft, which trusts that nobody forgets, away from
-// members that have, and from those that would not understand each other.
+// gate implements peer.Gate. Raft assumes that no member loses persisted state, so the gate rejects connections with
+// members that have, and with members whose versions are incompatible.
 type gate struct {
 	group func() *group
 	// hangUp closes the connections with all members.
 	hangUp func()
-	forks  sync.Map // raft ids of members of another history that were logged
+	forks  sync.Map // Raft IDs of members whose conflicting history has been logged
 }
 
 // Position implements peer.Gate.
@@ -91,7 +91,7 @@ func (t *gate) Admit(m peer.Meeting) error {
 		return err
 	}
 	if mine.History.Contradicts(theirs.History) || g.tailContradicts(theirs.History) {
-		// A copy from before the cluster grew leads too, but only itself.
+		// A stale copy from before the cluster grew also has a leader, but that leader is its only voter.
 		if theirs.Led && (!mine.Led || g.members.isOnlyVoter() && len(theirs.Membership.Voters) > 1) {
 			g.abandoned(m.With)
 		} else if _, logged := t.forks.LoadOrStore(theirs.RaftID, true); !logged {
@@ -111,9 +111,9 @@ func (t *gate) Admit(m peer.Meeting) error {
 	return nil
 }
 
-// checkSeats refuses nodes that were removed. The side that dials also refuses another node of a
-// member's name, whose answers raft would count as that member's. The side that accepts does not:
-// it may be behind, and about to learn of the change from that very node.
+// checkSeats rejects removed nodes. The dialing side also rejects a node that has a member's name but another Raft ID,
+// because Raft would count its responses as that member's. The accepting side does not: it may be behind, and about to
+// learn of the replacement from that very node.
 func (g *group) checkSeats(m peer.Meeting, theirs position) error {
 	g.noticeRemoval(theirs.Membership)
 	s, _ := g.members.roster().named(m.With)
@@ -128,8 +128,9 @@ func (g *group) checkSeats(m peer.Meeting, theirs position) error {
 	return nil
 }
 
-// checkCopies finds the side that is below what it has reported. That is proof only if the note is
-// older than the position: so noted is what this node said in its hello, and mine is as of now.
+// checkCopies returns an error if either side is behind what it reported earlier, which indicates a stale data
+// directory. That is proof only if the note is older than the position, so noted must be the notes from this node's
+// handshake, and mine must be its current position.
 func (t *gate) checkCopies(mine, theirs position, noted []store.Note) error {
 	if note, below := theirs.below(noted); below {
 		return t.group().staleDir("it", note)
@@ -140,7 +141,7 @@ func (t *gate) checkCopies(mine, theirs position, noted []store.Note) error {
 	}
 	g := t.group()
 	err := g.staleDir("this node", note)
-	// A node that has taken part already is needed for what was acknowledged since.
+	// Do not exclude a node that has already participated in Raft: writes acknowledged since then may depend on it.
 	if g.raft.Load().CommitIndex() == 0 && g.outdated() == nil {
 		g.stores.Committed.Hear(note)
 		g.log.Error("this node is excluded from the cluster", "reason", err, "term", mine.Term, "last", mine.Last, "witness", theirs.RaftID)
@@ -149,8 +150,8 @@ func (t *gate) checkCopies(mine, theirs position, noted []store.Note) error {
 	return err
 }
 
-// outdated says so if this node has learned, in this life or an earlier one, that it runs on an
-// older copy: it has kept the note about itself that it fell short of.
+// outdated returns an error if this node has learned, before or since its last restart, that its data directory is
+// stale. The evidence is a persisted note about itself that it is still behind.
 func (g *group) outdated() error {
 	r := g.raft.Load()
 	own := position{RaftID: string(g.id), Term: r.CurrentTerm(), Last: r.LastIndex()}

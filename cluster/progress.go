@@ -19,14 +19,14 @@ const (
 	// should not lead.
 	machineGrace = 4 * time.Second
 
-	// machineStallLimit is how long it may make none while another voter has applied more. Then the
-	// node exits, since it soon stops storing entries too.
+	// machineStallLimit is how long the state machine may be stuck while another voter has applied more. The node then
+	// exits, because it would soon stop storing entries too.
 	machineStallLimit = time.Minute
 
-	// leaderMachineStallLimit is the same for the time as the leader, which has failed to transfer leadership by then.
+	// leaderMachineStallLimit is the shorter limit for a stuck leader, which by then has failed to transfer leadership.
 	leaderMachineStallLimit = 20 * time.Second
 
-	// restoreStallLimit is the least such limit for a restore, whose duration grows with the state.
+	// restoreStallLimit is the minimum stall limit during a snapshot restore, whose duration grows with the state.
 	restoreStallLimit = 10 * time.Minute
 )
 
@@ -36,19 +36,18 @@ type machinePosition struct {
 	restoring      bool
 }
 
-// watchMachine measures for how long the state machine has been stuck in one call from raft or behind
-// its lock, until ctx is done.
+// watchMachine measures how long the state machine has been stuck in one call from Raft or behind its lock, and exits
+// the process at the limits above. It runs until ctx is done.
 //
-// An entry that is slow everywhere must not make nodes exit, so only time in which another voter is
-// ahead counts toward that. A follower never exits over an entry that was in its log when it started,
-// so no entry restarts it twice. A restart repeats a slow restore before this watch begins, and its
-// duration then raises the limit for the next one.
+// An entry that is slow on every node must not make nodes exit, so only time in which another voter is ahead counts. A
+// follower never exits over an entry that was in its log at startup, so no entry restarts it twice. After a restart, a
+// slow restore is repeated before this loop begins, and its duration raises the limit for the next restore.
 func (n *Node) watchMachine(ctx context.Context) {
 	var (
 		before    machinePosition
 		overtaken time.Duration
 		led       time.Duration // the part of overtaken in which this node was the leader
-		locked    atomic.Bool   // a reader waits for the lock
+		locked    atomic.Bool   // the probe goroutine is waiting for the state machine's lock
 	)
 	replayed := n.group.raft.Load().LastIndex()
 	for ticks := time.Tick(progressCheck); ctxtime.AwaitTick(ctx, ticks); {
@@ -86,7 +85,8 @@ func (n *Node) watchMachine(ctx context.Context) {
 	}
 }
 
-// machineStall says that the state machine is stuck; it is empty if it is not, and on a single node.
+// machineStall describes a stall of the state machine. It returns "" if there is none, or if this node is the only
+// voter.
 func (n *Node) machineStall() string {
 	stalled := time.Duration(n.machineStalled.Load())
 	if stalled < machineGrace || n.members.isOnlyVoter() {

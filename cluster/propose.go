@@ -10,9 +10,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// propose puts one command into the log and returns its outcome. While there is
-// no leader it tries again. The error is nil, ErrNoLeader, ErrOutcomeUnknown,
-// ErrOverloaded, or that of a command that cannot be encoded.
+// propose commits one command and returns its outcome, retrying while there is no leader. The error is nil,
+// ErrNoLeader, ErrOutcomeUnknown, ErrOverloaded or an encoding error.
 func (g *group) propose(ctx context.Context, c raftfsm.Command, bodies [][]byte) (raftfsm.Outcome, error) {
 	if ctx.Err() != nil {
 		return raftfsm.Outcome{}, ErrNoLeader
@@ -47,8 +46,7 @@ func (g *group) admit(ctx context.Context, c raftfsm.Command, p *proposal) error
 	return nil
 }
 
-// proposeOnce puts one command into the log, under its origin, and returns its
-// outcome. It does not try again; else it is as propose.
+// proposeOnce is like propose, but makes a single attempt under the session and number in o.
 func (g *group) proposeOnce(ctx context.Context, c raftfsm.Command, o raftfsm.Origin, timeout time.Duration) (raftfsm.Outcome, error) {
 	p := g.groupCommitter.take()
 	p.expired.Reset(timeout)
@@ -66,7 +64,7 @@ func (g *group) proposeOnce(ctx context.Context, c raftfsm.Command, o raftfsm.Or
 	return outcome, err
 }
 
-// submit puts p into the log, again and again until it meets a leader.
+// submit proposes p, and retries while it fails with ErrNoLeader and time is left.
 func (g *group) submit(ctx context.Context, p *proposal) (raftfsm.Outcome, error) {
 	for {
 		if err := g.groupCommitter.submit(ctx, p); err != nil {
@@ -81,8 +79,7 @@ func (g *group) submit(ctx context.Context, p *proposal) (raftfsm.Outcome, error
 	}
 }
 
-// pause waits before the next try of p; false means that there is no time for
-// one.
+// pause waits before the next attempt to propose p. It returns false if no time is left or the node is closing.
 func (g *group) pause(ctx context.Context, p *proposal) bool {
 	if g.groupCommitter.isClosed() {
 		return false
@@ -96,8 +93,7 @@ func (g *group) pause(ctx context.Context, p *proposal) bool {
 	return false
 }
 
-// apply puts an entry into the log if this node may propose. Error of the future is
-// called once.
+// apply passes an entry to Raft if this node may propose. The caller must call the future's Error method exactly once.
 func (g *group) apply(entry []byte) raft.ApplyFuture {
 	if !g.proposing.Load() {
 		return refused{}
@@ -117,12 +113,12 @@ func (g *group) apply(entry []byte) raft.ApplyFuture {
 	}}
 }
 
-// refused is the answer to an entry that was not given to raft.
+// refused is the future of an entry that was never passed to Raft.
 type refused struct{ raft.ApplyFuture }
 
 func (refused) Error() error { return raft.ErrNotLeader }
 
-// proof is the answer to an entry, whose commit proves the leadership at the time of its proposal.
+// proof wraps an entry's future and calls committed on success, because a commit proves leadership as of the proposal.
 type proof struct {
 	raft.ApplyFuture
 	committed func()

@@ -14,9 +14,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// newRaftLogger is a logger for raft that writes to l: warnings and errors at the level
-// that levelOf gives them, all else as debug, since what raft calls info helps only
-// those who debug raft.
+// newRaftLogger returns a Raft logger that writes to l at the levels that levelOf assigns. Raft's info messages become
+// debug messages, because they help only with debugging Raft.
 func newRaftLogger(l *slog.Logger) hclog.Logger {
 	level := hclog.Warn
 	if l.Enabled(context.Background(), slog.LevelDebug) {
@@ -27,7 +26,7 @@ func newRaftLogger(l *slog.Logger) hclog.Logger {
 	return logger
 }
 
-// raftSink gets every message that raft logs.
+// raftSink forwards Raft's log messages to a slog.Logger.
 type raftSink struct{ log *slog.Logger }
 
 // Accept implements hclog.SinkAdapter.
@@ -44,8 +43,8 @@ func (s raftSink) Accept(name string, level hclog.Level, text string, args ...an
 	s.log.LogAttrs(context.Background(), to, "raft library message", attrs...)
 }
 
-// levelOf is the level of what raft says: an error is what needs hands, a warning what
-// may. Raft calls errors what belongs to every change of the leader.
+// levelOf maps a Raft log message to a level: an error requires an operator, and a warning may. Raft itself logs errors
+// for events that are part of every leader change.
 func levelOf(level hclog.Level, text string, args []any) slog.Level {
 	ordinary, known := ordinaryLevels[text]
 	switch {
@@ -53,7 +52,7 @@ func levelOf(level hclog.Level, text string, args []any) slog.Level {
 		return slog.LevelDebug
 	case known:
 		return ordinary
-	case hasError(args, wal.ErrCorrupt) && strings.Contains(text, "snapshot"): // the repair logs it; raft would at every retry
+	case hasError(args, wal.ErrCorrupt) && strings.Contains(text, "snapshot"): // the repair logs this; Raft would repeat it on every retry
 		return slog.LevelDebug
 	case level == hclog.Warn:
 		return slog.LevelWarn
@@ -63,10 +62,10 @@ func levelOf(level hclog.Level, text string, args []any) slog.Level {
 	return slog.LevelDebug
 }
 
-// ordinaryLevels are those of what raft warns of, or calls an error, when a member
-// dies, another one leads, or a link breaks.
+// ordinaryLevels overrides the levels of the warnings and errors that Raft logs when a member dies, the leader changes
+// or a connection breaks.
 var ordinaryLevels = map[string]slog.Level{
-	// A leader was lost or replaced. Who leads then is logged by the node itself.
+	// A leader was lost or replaced. The node logs the new leader itself.
 	"heartbeat timeout reached, starting election":               slog.LevelInfo,
 	"Election timeout reached, restarting election":              slog.LevelDebug,
 	"new leader elected, stepping down":                          slog.LevelDebug,
@@ -81,7 +80,7 @@ var ordinaryLevels = map[string]slog.Level{
 	"no known peers, aborting election":                          slog.LevelDebug,
 	"target does not support pre-vote RPC, treating as granted":  slog.LevelDebug,
 
-	// Of nodes that join or were removed, which say so themselves.
+	// A node is joining or was removed, and logs that itself.
 	"not part of stable configuration, aborting election":      slog.LevelDebug,
 	"unable to get address for server, using fallback address": slog.LevelDebug,
 
@@ -91,8 +90,7 @@ var ordinaryLevels = map[string]slog.Level{
 	"skipping application of old log":            slog.LevelDebug,
 	"clearing log suffix":                        slog.LevelInfo,
 
-	// Many times a second, of members that raft cannot reach and of connections that
-	// end; the pings tell it once.
+	// Raft logs unreachable members and closed connections many times a second. The ping loop logs them once.
 	"failed to accept connection":             slog.LevelDebug,
 	"failed to decode incoming command":       slog.LevelDebug,
 	"failed to flush response":                slog.LevelDebug,
@@ -103,16 +101,16 @@ var ordinaryLevels = map[string]slog.Level{
 	"failed to make requestVote RPC":          slog.LevelDebug,
 	"failed to contact":                       slog.LevelDebug,
 
-	// Snapshots: the snapshotter tells of its own; one that is sent is sent again.
+	// The snapshotter logs its own failures, and Raft retries a failed snapshot transfer.
 	"failed to take snapshot":          slog.LevelDebug,
-	"failed to send snapshot to":       slog.LevelDebug, // the reason was said before
+	"failed to send snapshot to":       slog.LevelDebug, // an earlier message gives the cause
 	"failed to install snapshot":       slog.LevelWarn,
 	"failed to copy snapshot":          slog.LevelWarn,
 	"failed to receive whole snapshot": slog.LevelWarn,
 }
 
-// hasError reports whether raft logs the target error. With raft.ErrLogNotFound a member
-// is too far behind, and gets older entries or a snapshot.
+// hasError reports whether the arguments of a Raft log message include the target error. raft.ErrLogNotFound there only
+// means that a member is far behind, and will get older entries or a snapshot.
 func hasError(args []any, target error) bool {
 	for i := 0; i+1 < len(args); i += 2 {
 		if err, ok := args[i+1].(error); ok && errors.Is(err, target) {
@@ -122,8 +120,8 @@ func hasError(args []any, target error) bool {
 	return false
 }
 
-// isFirstElection reports whether raft warns that it found no leader though it
-// never knew one: so begins every start of a node that is alone.
+// isFirstElection reports whether the message is Raft's heartbeat timeout warning on a node that has not known a leader
+// yet. A single node logs it at every start.
 func isFirstElection(text string, args []any) bool {
 	if text != "heartbeat timeout reached, starting election" {
 		return false

@@ -19,7 +19,7 @@ type watchedBodies struct {
 	raftfsm.Bodies
 	generation atomic.Uint64
 	reads      [2]atomic.Int64
-	stalled    atomic.Int64 // for how long the previous generation has had reads; ns
+	stalled    atomic.Int64 // how long the previous generation has had unfinished reads, in ns
 }
 
 // Pin implements raftfsm.Bodies.
@@ -51,7 +51,7 @@ func (n *Node) watchReads(ctx context.Context) {
 	}
 }
 
-// readStall says that a read of a body hangs; it is empty if none does, and on a single node.
+// readStall describes a hung read of a message body. It returns "" if there is none, or if this node is the only voter.
 func (n *Node) readStall() string {
 	stalled := time.Duration(n.bodies.stalled.Load())
 	if stalled < readGrace || n.members.isOnlyVoter() {

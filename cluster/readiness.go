@@ -8,30 +8,29 @@ import (
 )
 
 const (
-	// leaderGrace is how long a member that has lost its leader still counts as
-	// ready. An election takes less, and requests wait for its end: if all members
-	// were unready meanwhile, a load balancer would answer errors itself.
+	// leaderGrace is how long a member stays ready after losing its leader. An election takes less time, and requests
+	// wait for it. If all members were unready meanwhile, a load balancer would return errors instead.
 	leaderGrace = 3 * time.Second
 
-	// lagGrace is how far a member may be behind its leader, in time.
+	// lagGrace is how long a member may take to reach the leader's reported applied index before it becomes unready.
 	lagGrace = 5 * time.Second
 )
 
-// readiness tells whether a member keeps up with a leader, from what the leader
-// says in its pongs. It is safe for concurrent use.
+// readiness tracks whether a member keeps up with the leader, based on the leader's ping responses. It is safe for
+// concurrent use.
 type readiness struct {
 	elapsed func() time.Duration
 
 	mu       sync.Mutex
-	seen     bool          // a leader, ever
-	leaderAt time.Duration // when it was seen last
+	seen     bool          // a leader has been seen since startup
+	leaderAt time.Duration // when a leader was last seen
 	caughtUp bool
-	ever     bool   // caughtUp has been true
-	goal     uint64 // index that the leader had applied at goalAt; 0: reached
+	ever     bool   // caughtUp has been true at some time since startup
+	goal     uint64 // the leader's applied index at goalAt; 0 once this node has reached it
 	goalAt   time.Duration
 }
 
-// led notes that this node is the leader, which has applied all that there is.
+// led records that this node is the leader, and is therefore caught up.
 func (r *readiness) led() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -39,16 +38,15 @@ func (r *readiness) led() {
 	r.ever = true
 }
 
-// heard notes that the leader has said what it has applied, and what this node has
-// applied.
+// heard records a ping response from the leader, given the leader's applied index and this node's own.
 func (r *readiness) heard(leader, own uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := r.elapsed()
 	r.seen, r.leaderAt = true, now
 	if r.goal != 0 && own >= r.goal {
-		// A goal of long ago, such as one from before a snapshot that took minutes,
-		// says nothing about now.
+		// Reaching an old goal, such as one from before a snapshot transfer that took minutes, does not prove that the
+		// node is caught up now.
 		r.caughtUp = r.caughtUp || now-r.goalAt <= lagGrace
 		r.ever = r.ever || r.caughtUp
 		r.goal = 0
@@ -67,9 +65,8 @@ func (r *readiness) hasCaughtUp() bool {
 	return r.ever
 }
 
-// diskReason is what a member that is not ready says of a disk that is short: what it
-// takes from the leader, such as a snapshot, may not fit. Installed is how the last
-// installation of a snapshot ended. It is empty if the disk has room.
+// diskReason describes a low disk as a possible cause of unreadiness: data from the leader, such as a snapshot, may not
+// fit. installed is the result of the last snapshot installation. It returns "" if the disk has enough space.
 func diskReason(r reading, reserve int64, installed error) string {
 	if !r.lowDisk {
 		return ""
@@ -86,7 +83,7 @@ func diskReason(r reading, reserve int64, installed error) string {
 
 func inMiB(n int64) float64 { return float64(n) / (1 << 20) }
 
-// reasons is why a member that does not lead is not ready.
+// reasons returns why a follower is not ready.
 func (r *readiness) reasons() (why []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -99,8 +96,8 @@ func (r *readiness) reasons() (why []string) {
 	return why
 }
 
-// Ready reports whether the node serves: it is a member of a cluster that has a
-// leader and commits, has applied its log, and is not draining. If not, it says why.
+// Ready reports whether the node can serve requests, with the reasons if it cannot. A ready node is a member of a
+// cluster that has a leader and commits entries, has caught up, and is not draining.
 func (n *Node) Ready() (bool, []string) {
 	reasons := n.ownReasons()
 	if stall := n.commitStall(); stall != "" {
@@ -109,8 +106,8 @@ func (n *Node) Ready() (bool, []string) {
 	return len(reasons) == 0, reasons
 }
 
-// ownReasons leaves out a commit stall, which concerns all nodes. Members judge each other by
-// these reasons: a drain or a removal may be what ends the stall.
+// ownReasons returns why this node is not ready, omitting a commit stall, which affects all nodes. Members judge each
+// other by these reasons, because draining or removing a node may be what ends the stall.
 func (n *Node) ownReasons() []string {
 	reasons := n.unready()
 	if stall := cmp.Or(n.machineStall(), n.readStall()); stall != "" {
@@ -168,7 +165,7 @@ func (n *Node) unready() []string {
 	return reasons
 }
 
-// shortOfDisk is diskReason of this node as of now.
+// shortOfDisk returns diskReason for this node's latest disk reading.
 func (n *Node) shortOfDisk() string {
 	var installed error
 	if last := n.group.installed.Load(); last != nil {
@@ -177,7 +174,7 @@ func (n *Node) shortOfDisk() string {
 	return diskReason(n.gauges.read(), n.config.DiskReserve, installed)
 }
 
-// sessionless says that a member cannot number its operations yet.
+// sessionless returns a reason for unreadiness if the gateway has no open session.
 func (n *Node) sessionless() []string {
 	if n.gateway == nil || n.gateway.ready() {
 		return nil

@@ -10,22 +10,22 @@ import (
 	"holdfast.internal/wal"
 )
 
-// Delivery is the answer to a receive.
+// Delivery is the result of a receive.
 type Delivery struct {
-	Index    uint64 // of the entry that decided it; 0: an empty answer without proof
+	Index    uint64 // log index of the receive; 0 for an empty result without a log entry
 	Messages []Message
 }
 
-// Message is one message as it is handed out.
+// Message is one message as delivered to a consumer.
 type Message struct {
 	sqs.Received
 	Handle  string // the receipt handle
-	Content []byte // as given to Do (sqs.ParseContent reads it); must not be changed
+	Content []byte // the body passed to Do, in the format of sqs.ParseContent; must not be modified
 }
 
-// deliver fetches the contents of a receive's messages and mints their handles. A message whose body
-// is damaged is left out, because it must not keep back the others. For the same reason the receive of
-// a message that cannot be read counts, so that it reaches the dead-letter queue.
+// deliver reads the bodies of the received messages and issues their receipt handles. A message with a damaged body is
+// omitted, so that it does not block the others. For the same reason, an unreadable message is not released: its
+// receive count rises until it reaches the dead-letter queue.
 func (n *Node) deliver(ctx context.Context, c sqs.ReceiveMessage, o raftfsm.Outcome) (Delivery, error) {
 	d, messages := Delivery{Index: o.Index}, receivedIn(&o)
 	if o.Err != nil || len(messages) == 0 {

@@ -15,22 +15,22 @@ import (
 )
 
 const (
-	// membersVersion is the state version whose programs count raft's voters. Older ones count
+	// membersVersion is the first state version whose releases compute quorums from Raft's voters. Older releases use
 	// the names in their --cluster.
 	membersVersion = 3
 
-	// rollCalls is how often the members are asked before a change is refused for their silence.
+	// rollCalls is how many times members are pinged before a change is rejected because they are down or not ready.
 	rollCalls = 3
 )
 
-// reconfiguration is the leader's turn to make one change to raft's configuration.
+// reconfiguration is the context in which the leader makes at most one change to Raft's configuration.
 type reconfiguration struct {
 	*Node
 	roster roster
-	index  uint64 // of the configuration that decisions rest on: raft refuses to change another one
+	index  uint64 // log index of the configuration that was read; Raft rejects the change if it is outdated
 }
 
-// reconfigure gives decide a turn, if this node still leads.
+// reconfigure confirms leadership and calls decide with the current configuration. Calls are serialized.
 func (n *Node) reconfigure(ctx context.Context, decide func(reconfiguration) error) error {
 	select {
 	case n.reconfiguring <- struct{}{}:
@@ -44,7 +44,7 @@ func (n *Node) reconfigure(ctx context.Context, decide func(reconfiguration) err
 	return decide(reconfiguration{Node: n, index: n.group.membership().Index, roster: n.members.roster()})
 }
 
-// step does what a change needs next.
+// step performs the next step of a membership change.
 func (r reconfiguration) step(ctx context.Context, c MemberChange) (MemberProgress, error) {
 	s, seated := r.roster.named(c.Name)
 	holders := r.roster.without(c.Name).where(func(s seat) bool { return s.Address == c.Address })
@@ -63,7 +63,7 @@ func (r reconfiguration) step(ctx context.Context, c MemberChange) (MemberProgre
 	return r.admit(ctx, c)
 }
 
-// admit is a step of AddMember and ReplaceMember. Nothing is changed before the empty node answers.
+// admit performs a step of AddMember or ReplaceMember. It changes nothing until the empty node responds.
 func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgress, error) {
 	to := c.target()
 	s, seated := r.roster.named(c.Name)
@@ -101,7 +101,7 @@ func (r reconfiguration) othersEncrypted(name string) bool {
 	return r.stores.Encrypted && !slices.ContainsFunc(r.members.up(), func(p pong) bool { return !p.Encrypted && p.Name != name })
 }
 
-// add gives an empty node a seat without a vote.
+// add adds an empty node as a non-voter.
 func (r reconfiguration) add(ctx context.Context, s seat) (MemberProgress, error) {
 	if own, event := r.dueChange(r.roster); own.id == r.group.id {
 		return spreading(), r.put(own, event)
@@ -112,11 +112,11 @@ func (r reconfiguration) add(ctx context.Context, s seat) (MemberProgress, error
 	return r.progressOf(s), r.put(s, "member added as a non-voter")
 }
 
-// progressOf tells how far a member is from being a voter that is ready.
+// progressOf reports a member's progress toward being a ready voter.
 func (r reconfiguration) progressOf(s seat) MemberProgress {
 	silent := r.members.silent(s.Name)
 	heard, _ := r.members.newest(s.Name)
-	_, unaware := peer.OtherCluster(silent) // as it is for a moment after it was added
+	_, unaware := peer.OtherCluster(silent) // a newly added node briefly does not know its cluster yet
 	switch {
 	case silent != nil && !unaware:
 		return atStage(StageWaiting, "%s is not replicating: %s", s.Name, whyUnreachable(silent, r.clusterID()))
@@ -136,8 +136,7 @@ func (r reconfiguration) progressOf(s seat) MemberProgress {
 	return r.done("%s is a voter at %s", s.Name, s.Address)
 }
 
-// done is StageDone once all members that are ready know of the change. One that does not would
-// list the old members.
+// done returns StageDone once all ready members have applied the change, so that none still lists the old members.
 func (r reconfiguration) done(format string, args ...any) MemberProgress {
 	if slices.ContainsFunc(r.members.up(), func(p pong) bool { return p.Ready && p.Applied < r.index }) {
 		return spreading()
@@ -149,8 +148,8 @@ func spreading() MemberProgress {
 	return atStage(StageWaiting, "the change is being replicated to the members")
 }
 
-// move records the address of a member that answers there. The member does that itself, as the
-// leader: raft v1.8.0 reads the address of a follower without its lock while it replicates.
+// move records a member's new address once the member responds there. The member becomes the leader and writes the
+// change itself, because Raft v1.8.0 reads a follower's address without a lock during replication.
 func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (MemberProgress, error) {
 	node, err := r.bootstrapper.inquire(ctx, to)
 	own, _ := node.memberNamed(s.Name)
@@ -181,8 +180,7 @@ func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (Memb
 	return spreading(), r.group.transfer(heard)
 }
 
-// announceMove has the followers look for a member at its new address before they need it as
-// their leader.
+// announceMove tells the followers a member's new address before that member becomes their leader.
 func (r reconfiguration) announceMove(ctx context.Context, moved peer.Target) {
 	ctx, cancel := context.WithTimeout(ctx, freshTimeout)
 	defer cancel()
@@ -195,7 +193,7 @@ func (r reconfiguration) announceMove(ctx context.Context, moved peer.Target) {
 	told.Wait()
 }
 
-// remove takes a member out, after it has given up its leadership and its clients.
+// remove removes a member, after it has transferred any leadership and load balancers have had time to stop using it.
 func (r reconfiguration) remove(ctx context.Context, s seat) (MemberProgress, error) {
 	if err := r.mayRemove(ctx, s); err != nil {
 		return MemberProgress{}, err
@@ -212,10 +210,11 @@ func (r reconfiguration) remove(ctx context.Context, s seat) (MemberProgress, er
 	})
 }
 
-// mayRemove refuses a removal after which the rest could not go on. It may come before
-// membersVersion, or a member that is lost would keep that version, and its own replacement, away
-// for ever. One more may be down then, and return with an older program: majorities of lists that
-// differ by one member overlap.
+// mayRemove rejects a removal that would leave the remaining members without a quorum.
+//
+// A member that is down may be removed before membersVersion is active; otherwise a lost member would block that
+// version, and thus its own replacement, forever. One other member may be down too and return with an older release,
+// which is safe because majorities of lists that differ by one member overlap.
 func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
 	rest := r.roster.without(s.Name)
 	if len(rest.voters()) == 0 {
@@ -235,8 +234,8 @@ func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
 	return r.checkReleases()
 }
 
-// rollCall asks members now, since one that counts as up may have died a second ago. It returns
-// those that are down, behind or about to stop, as soon as there are enough others.
+// rollCall pings the members now, because one that counts as up may have died within the last second. It returns those
+// that are down, unready or draining, and retries up to rollCalls times until enough accepts that set.
 func (r reconfiguration) rollCall(ctx context.Context, of roster, enough func(down roster) bool) (down roster, err error) {
 	for range rollCalls {
 		of := of.without(r.config.NodeName)
@@ -252,7 +251,7 @@ func (r reconfiguration) rollCall(ctx context.Context, of roster, enough func(do
 	return down, ctx.Err()
 }
 
-// requireVersion puts membersVersion in force if it is not, or tells what keeps it away.
+// requireVersion activates membersVersion if necessary, or returns an error that says what prevents it.
 func (r reconfiguration) requireVersion(ctx context.Context) error {
 	if r.machine.Version() >= membersVersion {
 		return nil
@@ -268,7 +267,8 @@ func (r reconfiguration) requireVersion(ctx context.Context) error {
 	return r.group.raiseVersion(ctx, membersVersion)
 }
 
-// checkReleases fails if an older program is a member, or is meant to be able to return.
+// checkReleases fails if a member runs a release older than membersVersion, or state-version-limit allows a rollback to
+// one.
 func (r reconfiguration) checkReleases() error {
 	if s := r.machine.Settings(); s.Version < membersVersion && s.VersionLimit != 0 && s.VersionLimit < membersVersion {
 		return refuseChange(RefusedVersion, "this change needs state version %d, but state-version-limit holds the cluster at %d: raise the limit or set it to 0",
@@ -286,7 +286,7 @@ func olderRelease(name string) *MemberError {
 	return &MemberError{Reason: RefusedVersion, Message: name + " runs an older release: upgrade it first"}
 }
 
-// put adds a seat to the configuration, or changes it there.
+// put adds a member to Raft's configuration, or updates its address or voting status.
 func (r reconfiguration) put(s seat, event string) error {
 	return r.commit(s, event, func(leader *raft.Raft) raft.Future {
 		if s.votes {
@@ -296,7 +296,7 @@ func (r reconfiguration) put(s seat, event string) error {
 	})
 }
 
-// commit waits until a change of a seat is applied.
+// commit makes a configuration change, waits until it is applied, and logs it.
 func (r reconfiguration) commit(s seat, event string, change func(*raft.Raft) raft.Future) error {
 	if err := r.group.asked.Await(func() raft.Future { return change(r.group.raft.Load()) }); err != nil {
 		return fmt.Errorf("change member %s: %w", s.Name, err)
@@ -305,8 +305,8 @@ func (r reconfiguration) commit(s seat, event string, change func(*raft.Raft) ra
 	return nil
 }
 
-// dueChange is one that the leader makes unasked: the only member gets the address in its
-// --cluster, and a member that keeps up gets its vote. The event is empty if there is none.
+// dueChange returns a change that the leader should make automatically: recording its own address from --cluster if it
+// is the only member, or promoting a non-voter that has caught up. event is empty if no change is due.
 func (n *Node) dueChange(members roster) (s seat, event string) {
 	for _, s := range members {
 		switch _, fit := n.members.keepingUp(s.Name); {
@@ -321,7 +321,7 @@ func (n *Node) dueChange(members roster) (s seat, event string) {
 	return seat{}, ""
 }
 
-// completeChanges makes the changes that are due while this node leads, until ctx is done.
+// completeChanges makes the changes that dueChange returns while this node leads, until ctx is done.
 func (n *Node) completeChanges(ctx context.Context) {
 	for ticks := time.Tick(pingEvery); ctxtime.AwaitTick(ctx, ticks); {
 		if _, event := n.dueChange(n.members.roster()); event == "" || !n.group.leading.Load() {
@@ -338,7 +338,7 @@ func (r reconfiguration) complete(ctx context.Context) error {
 	if event == "" {
 		return nil
 	}
-	if s.id != r.group.id { // from now on it may be needed for a majority
+	if s.id != r.group.id { // check that the member is still up, because the quorum may depend on it once it votes
 		if err := r.pings.ping(ctx, r.members.locate(s)); err != nil {
 			return err
 		}

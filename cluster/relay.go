@@ -7,24 +7,23 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// relay is a request of another member that this one passes on to the leader,
-// because that member does not reach the leader itself. Numbers and turns stay those
-// of the member that has the client: whoever passes them on knows nothing of them.
+// relay is a request that this node passes on to the leader for a member that cannot reach the leader itself. Operation
+// numbers and long-poll turns still belong to the client's node; the relay only passes them through.
 type relay struct {
 	*gateway
 	from  peer.Target
-	there uint64 // number of the wait at from; 0 if it is no receive
-	id    uint64 // and here
+	there uint64 // wait ID on the originating member; 0 unless the request is a receive
+	id    uint64 // wait ID on this node
 }
 
-// relayProposal is the answer of the leader to a proposal of another member's.
+// relayProposal passes another member's command to the leader and returns the leader's response.
 func (g *gateway) relayProposal(ctx context.Context, from string, call proposalCall, op raftfsm.Operation) []byte {
 	call.relay = false
 	r := relay{gateway: g, from: peer.Target{Name: from}}
 	return r.pass(ctx, peer.MethodPropose, appendProposal(nil, call, op.Origin, op.Command), nil)
 }
 
-// relayReceive is the answer of the leader to a receive of another member's.
+// relayReceive passes another member's receive to the leader and returns the leader's response.
 func (g *gateway) relayReceive(ctx context.Context, from peer.Target, call receiveCall, op raftfsm.Operation) []byte {
 	id, wait := g.waits.enter()
 	defer g.waits.leave(id, wait)
@@ -33,8 +32,8 @@ func (g *gateway) relayReceive(ctx context.Context, from peer.Target, call recei
 	return r.pass(ctx, peer.MethodReceive, appendReceive(nil, call, op.Origin, op.Command), wait.news)
 }
 
-// pass asks the leader. A request goes over one other member at most: the leader is
-// not asked to pass it on.
+// pass sends the request to the leader and waits for the response. The request must not have flagRelay set, so that it
+// takes at most one extra hop.
 func (r *relay) pass(ctx context.Context, method byte, request []byte, news <-chan turnCall) []byte {
 	tenure := r.tenure.Load()
 	if !tenure.mayRelay(r.from.Name) {
@@ -64,17 +63,16 @@ func (r *relay) pass(ctx context.Context, method byte, request []byte, news <-ch
 	}
 }
 
-// hear tells the member of the client what the leader tells.
+// hear passes a long-poll notification from the leader to the client's node.
 func (r *relay) hear(ctx context.Context, news turnCall) turnResponse {
 	if news.id != r.id {
-		return turnResponse{} // of a wait that is over
+		return turnResponse{} // meant for an earlier user of this pooled wait
 	}
 	news.id = r.there
 	return r.sendTurn(ctx, r.from, news)
 }
 
-// mayRelay reports whether the way leads straight to a leader that is neither this node nor the
-// member that asks.
+// mayRelay reports whether r leads directly to a leader that is neither this node nor the requesting member.
 func (r route) mayRelay(from string) bool {
 	return r.known && !r.here && r.via.Name == "" && r.leader.Name != from
 }

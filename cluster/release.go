@@ -10,9 +10,9 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// A receive is committed before its bodies are read. If this node then cannot hand a message out, it
-// releases the message, so that its own failure does not count toward maxReceiveCount. The exception is a
-// message whose own body cannot be read.
+// A receive is committed before its bodies are read. If this node then cannot deliver a message, it releases the
+// message, so that its own failure does not count toward maxReceiveCount. The exception is a message whose own body
+// cannot be read.
 
 // minMemoryWait is how long a receive keeps its messages while it waits for memory, however short
 // its visibility timeout is.
@@ -30,8 +30,8 @@ func receiptsExcept(received, kept []sqs.Received) (receipts []sqs.Receipt) {
 	return receipts
 }
 
-// release takes back messages of the receive at index, even if ctx is done. If the command fails, the
-// receive counts, and the visibility timeouts expire as usual.
+// release undoes the receive at index for the given receipts, even if ctx is done. If the command fails, the receive
+// still counts, and the visibility timeouts expire as usual.
 func (n *Node) release(ctx context.Context, of sqs.ReceiveMessage, index uint64, receipts []sqs.Receipt) {
 	if len(receipts) == 0 {
 		return
@@ -41,7 +41,7 @@ func (n *Node) release(ctx context.Context, of sqs.ReceiveMessage, index uint64,
 	var err error
 	if n.machine.Version() >= sqs.ReleaseVersion {
 		_, err = n.Do(ctx, sqs.ReleaseMessages{Queue: of.Queue, AttemptID: of.AttemptID, Receipts: receipts})
-	} else if of.AttemptID == "" { // else a retry gets the same receipts, and may have them already
+	} else if of.AttemptID == "" { // with an attempt ID, a retry gets the same receipts and may already be using them
 		err = n.makeVisible(ctx, of.Queue, index, receipts)
 	}
 	if err != nil {
@@ -49,8 +49,9 @@ func (n *Node) release(ctx context.Context, of sqs.ReceiveMessage, index uint64,
 	}
 }
 
-// makeVisible stands in for a release before sqs.ReleaseVersion, and the receive counts. It skips the
-// messages that another consumer may receive before the command is applied, which takes the state at index.
+// makeVisible is the fallback for release before sqs.ReleaseVersion: it resets the visibility timeouts, but the receive
+// still counts. It waits until index is applied, and skips messages that another consumer might receive before the
+// command is applied.
 func (n *Node) makeVisible(ctx context.Context, queue sqs.QueueKey, index uint64, receipts []sqs.Receipt) error {
 	if err := n.awaitApplied(ctx, index); err != nil {
 		return err
@@ -70,8 +71,8 @@ func (n *Node) makeVisible(ctx context.Context, queue sqs.QueueKey, index uint64
 	return err
 }
 
-// releaseBeforeExpiry releases messages when half of their visibility timeout has passed, because the
-// next receive after it could dead-letter them. stop cancels that, or else waits for it and reports true.
+// releaseBeforeExpiry releases the messages after half of their visibility timeout, because a receive after the timeout
+// could dead-letter them. stop cancels the release or, if it has already begun, waits for it and returns true.
 func (n *Node) releaseBeforeExpiry(ctx context.Context, c sqs.ReceiveMessage, index uint64, received []sqs.Received) (stop func() (released bool)) {
 	if n.machine.Version() < sqs.ReleaseVersion {
 		return func() bool { return false }

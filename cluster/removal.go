@@ -14,11 +14,10 @@ import (
 )
 
 const (
-	// leaveAfter is how long a member serves on, not ready, before it is removed: a load balancer
-	// has to notice.
+	// leaveAfter is how long a member keeps serving while unready before it is removed, so that load balancers notice.
 	leaveAfter = 2 * time.Second
 
-	// leaveLapses is when a member is ready again whose removal nobody asks for any more.
+	// leaveLapses is how long after the last request for its removal a member becomes ready again.
 	leaveLapses = 10 * time.Second
 )
 
@@ -27,18 +26,18 @@ var (
 	errOtherRemoved = errors.New("it was removed from the cluster")
 	errOtherDir     = errors.New("its data directory is not the one that the member of that name joined with")
 
-	// errNoMember is the answer to the clients of a node that was removed.
+	// errNoMember is the error that a removed node returns to its clients.
 	errNoMember = fmt.Errorf("%w: %w", ErrNoLeader, errRemoved)
 )
 
-// departure is the time in which a member knows that it is about to be removed. Times are by
-// elapsed. It is safe for concurrent use.
+// departure is the period in which a member reports unready because it is about to be removed. Times are on the elapsed
+// clock. It is safe for concurrent use.
 type departure struct {
 	mu           sync.Mutex
 	since, until time.Duration
 }
 
-// extend begins the departure or keeps it up, and reports whether it has lasted long enough.
+// extend starts or prolongs the departure, and reports whether it has lasted for leaveAfter.
 func (d *departure) extend(now time.Duration) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -55,7 +54,7 @@ func (d *departure) lasts(now time.Duration) bool {
 	return now < d.until
 }
 
-// askToLeave tells a member that it is about to be removed, and reports whether it can be now.
+// askToLeave tells a member that it is about to be removed, and reports whether it has been unready for long enough.
 func (n *Node) askToLeave(ctx context.Context, to peer.Target) bool {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
@@ -63,16 +62,14 @@ func (n *Node) askToLeave(ctx context.Context, to peer.Target) bool {
 	return err == nil && string(response) == "true"
 }
 
-// handleLeave is the peer.Handler of askToLeave.
 func (n *Node) handleLeave(context.Context, string, []byte) []byte {
 	return plainJSON(n.departure.extend(n.config.Elapsed()))
 }
 
-// isRemoved reports whether this node has learned, in this life or an earlier one, that it is no
-// member any more.
+// isRemoved reports whether this node has learned of its removal from the cluster. The flag survives restarts.
 func (g *group) isRemoved() bool { return g.stores.Identity().Removed }
 
-// noticeRemoval writes down that this node was removed, if a membership proves it.
+// noticeRemoval persists that this node was removed, if m proves it.
 func (g *group) noticeRemoval(m membership) {
 	if id := g.stores.Identity(); id.Removed || !m.hasRemoved(g.id, id.JoinedAt) {
 		return
@@ -82,13 +79,13 @@ func (g *group) noticeRemoval(m membership) {
 	}
 }
 
-// removedReason is what a node says that was removed.
+// removedReason returns the status message of a removed node, with advice for the operator.
 func (n *Node) removedReason() string {
 	return fmt.Sprintf("%s: stop it; to add it again, start it with an empty data directory and run %s", errRemoved, memberCommandElsewhere(AddMember, n.members.self))
 }
 
-// takePart runs the loops of a member until ctx is done or the node is removed. It hangs up on
-// others that were removed, who learn why at their next hello.
+// takePart runs a member's background loops until ctx is done or the node is removed. It closes the connections to
+// other removed members, which learn of their removal at their next handshake.
 func (n *Node) takePart(ctx context.Context) {
 	var loops sync.WaitGroup
 	defer loops.Wait()

@@ -15,15 +15,16 @@ import (
 	"holdfast.internal/wal"
 )
 
-// One rule covers damage to any file of the snapshot or its segments, whoever finds it: the node takes a
-// new snapshot. That writes the state from memory, and the damaged segments from what is readable here
-// and from copies that the other members send. Until then the damage is a finding, and a leader with
-// read errors or damage outside the bodies steps down. Damage to the log ends the process instead (see watchdog).
+// Damage to any file of the snapshot or its segments is repaired the same way, however it was detected: the node takes
+// a new snapshot. That writes the state from memory, and rebuilds damaged segments from their readable parts and from
+// other members' copies. Until then the damage is reported to operators, and a leader with read errors or damage
+// outside the bodies steps down. Damage to the log makes the process exit instead (see watchdog).
 const (
-	// repairCheck is how often a node checks for damage, and the first pause after a repair that failed.
+	// repairCheck is how often a node checks for damage, and also the initial pause after a failed repair.
 	repairCheck = time.Second
 
-	// maxRepairPause limits the pause, which doubles while neither the damage nor the members that are up change.
+	// maxRepairPause caps the pause between failed repairs, which doubles while the damage and the number of live
+	// members stay the same.
 	maxRepairPause = 5 * time.Minute
 )
 
@@ -31,14 +32,14 @@ var errNoCopy = errors.New("no intact copy is available")
 
 // integrity is the state of the scrub and of repairs.
 type integrity struct {
-	blocking atomic.Bool           // wal.Damage.Blocking at the last check, which spares pings a lock
-	failure  atomic.Pointer[error] // of the last repair, while the damage lasts
+	blocking atomic.Bool           // cached wal.Damage.Blocking, so that pings need no lock
+	failure  atomic.Pointer[error] // result of the last repair, while the damage lasts
 	scrubs   atomic.Uint64
-	scrubbed atomic.Uint64 // bytes
+	scrubbed atomic.Uint64 // bytes verified by scrubs
 	repairs  atomic.Uint64
 }
 
-// knownDamage is empty for a node without a disk.
+// knownDamage returns the damage found so far, which is always empty for a node without a disk.
 func (n *Node) knownDamage() wal.Damage {
 	if n.stores.Integrity == nil {
 		return wal.Damage{}
@@ -46,7 +47,7 @@ func (n *Node) knownDamage() wal.Damage {
 	return n.stores.Integrity.Damage()
 }
 
-// damagedSnapshot is a reason for whyNotLead.
+// damagedSnapshot returns a reason not to lead if the snapshot may be too damaged to send, and otherwise "".
 func (n *Node) damagedSnapshot() string {
 	if n.integrity.blocking.Load() && n.knownDamage().Blocking {
 		return "the snapshot is damaged"
@@ -108,7 +109,7 @@ func (n *Node) describeDamage(damage wal.Damage) string {
 func (n *Node) repair(ctx context.Context) error {
 	damage := n.knownDamage()
 	if damage.Blocking {
-		n.stores.Integrity.CheckIndexes() // so that this snapshot can be sent
+		n.stores.Integrity.CheckIndexes() // find all damaged indexes first, so that the new snapshot can be sent
 	}
 	if helps := n.prepareRepair(ctx); !helps && !damage.State || ctx.Err() != nil {
 		return errNoCopy
@@ -126,7 +127,7 @@ func (n *Node) prepareRepair(ctx context.Context) bool {
 	sources.others = func() []peer.Target {
 		return slices.DeleteFunc(n.members.others(), func(t peer.Target) bool { return !n.members.isUp(t.Name) })
 	}
-	var wasted time.Duration // on requests that failed: a segment may have a million bodies
+	var wasted time.Duration // time spent on failed fetches; limited because a segment may have a million bodies
 	return n.stores.Integrity.PrepareRepair(n.machine.LiveBodies(), func(number uint64) ([]byte, error) {
 		if wasted >= bodyTimeout || ctx.Err() != nil {
 			return nil, errNoCopy

@@ -7,17 +7,17 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// Report is what another member tells operators of itself.
+// Report is another member's description of itself for operators.
 type Report struct {
 	Name  string
-	Ready bool   // and not about to stop
-	Body  []byte // of its reporter; empty if it is late, or its program too old for the question
+	Ready bool   // the member is ready and not draining
+	Body  []byte // output of the member's reporter; empty after a timeout or from an older release
 }
 
-// SetReporter says what this node tells the members that ask. It means nothing to the cluster.
+// SetReporter sets the function that produces this node's Report.Body. The bytes are opaque to this package.
 func (n *Node) SetReporter(report func() []byte) { n.reporter.Store(&report) }
 
-// Reports asks all other members that are up, at once.
+// Reports concurrently fetches a Report from each other member that is up.
 func (n *Node) Reports(ctx context.Context) []Report {
 	if n.port == nil {
 		return nil
@@ -32,14 +32,13 @@ func (n *Node) Reports(ctx context.Context) []Report {
 		said, _ := n.members.newest(s.Name)
 		reports[i] = Report{Name: s.Name, Ready: committing && said.Ready && !said.Draining}
 		asked.Go(func() {
-			reports[i].Body, _ = n.port.Call(ctx, n.members.locate(s), peer.MethodReport, nil) // the pings tell of a silence
+			reports[i].Body, _ = n.port.Call(ctx, n.members.locate(s), peer.MethodReport, nil) // the ping loop reports failures
 		})
 	}
 	asked.Wait()
 	return reports
 }
 
-// handleReport is the peer.Handler of Reports.
 func (n *Node) handleReport(context.Context, string, []byte) []byte {
 	if report := n.reporter.Load(); report != nil {
 		return (*report)()

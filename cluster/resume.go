@@ -9,10 +9,10 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// ResumeAll resumes every subscription, and every resource of another service, that was paused
-// before the call, and returns how many. The error is that of Do.
+// ResumeAll resumes every subscription, and every resource of another service, that was paused before the call, and
+// returns their number. It fails like Do.
 func (n *Node) ResumeAll(ctx context.Context) (resumed int, err error) {
-	if resumed, err = snsworker.ResumeAll(ctx, n); err != nil { // which also catches up with the leader
+	if resumed, err = snsworker.ResumeAll(ctx, n); err != nil { // this call also catches up with the leader
 		return resumed, err
 	}
 	type paused struct {

@@ -11,13 +11,13 @@ var errRaftBusy = errors.New("raft has resumed or is being reopened")
 // restoredSnapshot is the snapshot from which the machine was last restored.
 type restoredSnapshot struct {
 	meta  raft.SnapshotMeta
-	calls uint64 // raftMachine.calls after the restore
+	calls uint64 // value of raftMachine.calls after the restore
 }
 
-// rewriteSnapshot writes the snapshot from which the machine was restored again, from memory.
+// rewriteSnapshot rewrites, from memory, the snapshot from which the state machine was restored.
 //
-// Raft takes no snapshot until it has applied an entry since it was opened. A leader may be unable
-// to commit one until a follower has received its snapshot.
+// It is needed because Raft takes no snapshot until it has applied an entry since it was opened, and a leader may be
+// unable to commit an entry until a follower has received its snapshot.
 func (g *group) rewriteSnapshot() error {
 	g.snapshotting <- struct{}{}
 	defer func() { <-g.snapshotting }()
@@ -32,7 +32,8 @@ func (g *group) rewriteSnapshot() error {
 	if err != nil {
 		return err
 	}
-	// A call is counted before it changes the machine, so the copy is of the restored state if the count is the same.
+	// Raft's calls are counted before they change the state machine, so an unchanged count proves that state is the
+	// restored state.
 	if restored == nil || g.guarded.calls.Load() != restored.calls {
 		state.Release()
 		return errRaftBusy

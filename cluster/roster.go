@@ -10,17 +10,17 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// seat is a member as raft's configuration has it.
+// seat is one member's entry in Raft's configuration.
 type seat struct {
-	peer.Target               // without an address if it has only ever run alone
-	id          raft.ServerID // empty if it is known from --cluster only
+	peer.Target               // has no address if the member has only ever run as a single node
+	id          raft.ServerID // empty if the member is known only from --cluster
 	votes       bool
 }
 
-// is reports whether a node of this raft id may be the one in the seat.
+// is reports whether id matches the member's Raft ID. Any id matches if that ID is unknown.
 func (s seat) is(id string) bool { return s.id == "" || s.id == raft.ServerID(id) }
 
-// roster are the members at one time, by name. It is never changed.
+// roster is an immutable list of members, sorted by name.
 type roster []seat
 
 func rosterOf(servers []raft.Server) roster {
@@ -69,7 +69,7 @@ func (r roster) votes(name string) bool {
 	return s.votes
 }
 
-// isMajority reports whether more than half of the voters are such.
+// isMajority reports whether the predicate holds for more than half of the voters.
 func (r roster) isMajority(such func(name string) bool) bool {
 	lead := 0
 	for _, s := range r {
@@ -95,24 +95,23 @@ func (r roster) names() []string {
 // String lists the names.
 func (r roster) String() string { return strings.Join(r.names(), ", ") }
 
-// membership is a configuration that is committed. Raft tells only its latest one, which a new
-// leader may take back, and not its index.
+// membership is a committed Raft configuration. Raft exposes only its latest configuration, which a new leader may
+// revert, and does not expose its index.
 type membership struct {
-	Index     uint64          `json:"index"` // of its entry; 0: none is known
+	Index     uint64          `json:"index"` // log index of the configuration; 0 if none is known
 	Voters    []raft.ServerID `json:"voters"`
 	Nonvoters []raft.ServerID `json:"nonvoters,omitempty"`
 }
 
 func (m membership) ids() []raft.ServerID { return slices.Concat(m.Voters, m.Nonvoters) }
 
-// hasRemoved reports whether a node that was a member as of an index is none any more. A raft id
-// never comes back, so that is final, whoever says it and however far behind that one is.
+// hasRemoved reports whether the node that joined at index joinedAt has since been removed. Raft IDs are never reused,
+// so a true result is final, even if m comes from a member that is far behind.
 func (m membership) hasRemoved(id raft.ServerID, joinedAt uint64) bool {
 	return m.Index > joinedAt && !slices.Contains(m.ids(), id)
 }
 
-// appliedMembership is the newest membership in what this node has applied or restored. It has
-// one writer at a time.
+// appliedMembership holds the newest configuration that this node has applied or restored. It has one writer at a time.
 type appliedMembership struct{ newest atomic.Pointer[membership] }
 
 func (a *appliedMembership) load() membership {
@@ -123,7 +122,7 @@ func (a *appliedMembership) load() membership {
 }
 
 func (a *appliedMembership) note(index uint64, c raft.Configuration) {
-	if index <= a.load().Index { // a raft that is opened anew applies its log again
+	if index <= a.load().Index { // a reopened Raft instance replays its log
 		return
 	}
 	m := membership{Index: index}
@@ -137,14 +136,14 @@ func (a *appliedMembership) note(index uint64, c raft.Configuration) {
 	a.newest.Store(&m)
 }
 
-// membership is the newest configuration that this node knows as committed.
+// membership returns the newest configuration that this node knows to be committed.
 func (g *group) membership() membership { return g.guarded.membership.load() }
 
 // IsVoter reports whether this node is a voter in the newest configuration that it knows as committed.
 // Ready cannot include that, because the leader promotes a new member only once it is ready.
 func (n *Node) IsVoter() bool { return slices.Contains(n.group.membership().Voters, n.group.id) }
 
-// servers are those of raft's latest configuration, by which raft counts.
+// servers returns Raft's latest configuration, which Raft uses for quorums even before it is committed.
 func (g *group) servers() []raft.Server {
 	return g.raft.Load().GetConfiguration().Configuration().Servers
 }

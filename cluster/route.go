@@ -7,19 +7,19 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// deafAfter is how long the leader that raft knows may leave pings unanswered
-// before this node looks for another way to it.
+// deafAfter is how long the leader may fail to respond to pings before this node looks for a route through another
+// member.
 const deafAfter = 2 * time.Second
 
 // route is how this node reaches the leader.
 type route struct {
 	leader peer.Target
-	via    peer.Target // the member that passes requests on; zero if the leader is asked itself
+	via    peer.Target // member that relays requests; zero if they go directly to the leader
 	here   bool        // the leader is this node
-	known  bool        // there is a leader
+	known  bool        // a leader is known
 }
 
-// to is the member that is asked.
+// to returns the member to send requests to: the relay if there is one, and otherwise the leader.
 func (r route) to() peer.Target {
 	if r.via.Name != "" {
 		return r.via
@@ -27,19 +27,19 @@ func (r route) to() peer.Target {
 	return r.leader
 }
 
-// route finds the way to the leader.
+// route returns the current route to the leader.
 func (g *gateway) route() route {
 	leader, term, known := g.leader()
 	if known && leader.Name == g.node {
 		return route{leader: leader, here: true, known: true}
 	}
-	g.members.suggest(leader) // one that has moved can be elected before anybody knows where it is
+	g.members.suggest(leader) // a member that has moved can be elected before the others know its address
 	return g.members.route(leader.Name, term, known)
 }
 
-// route finds the way to another member that leads, if one is known by raft in this
-// term. A node whose link to the leader is cut, in one direction or both, cannot
-// replace it while the others hear it; then one of them passes its requests on.
+// route returns the route to a remote leader, given the leader and term that the local Raft knows. A node whose link to
+// the leader is cut, in either direction, cannot win an election while the others hear that leader, so it relays its
+// requests through one of them.
 func (m *members) route(leader string, term uint64, known bool) route {
 	target, err := m.target(leader)
 	direct := route{leader: target, known: known && err == nil}
@@ -61,17 +61,15 @@ func (m *members) route(leader string, term uint64, known bool) route {
 	return route{leader: to, via: by, known: true}
 }
 
-// isDeaf reports whether a member that has answered before has not done so for
-// deafAfter.
+// isDeaf reports whether a member that once responded to pings has not done so for deafAfter.
 func (m *members) isDeaf(name string) bool {
 	r, ok := m.newest(name)
 	return ok && m.elapsed()-r.at > deafAfter
 }
 
-// led is what the member that is up and knows another member as the leader of the
-// newest term says, if that term is not before the given one. What a leader said
-// itself comes first: an election is over before its word has grown old, so requests
-// go a longer way only if a link is cut.
+// led returns the ping response that names the leader of the newest term, not older than term, ignoring members that
+// are down or that name this node. It prefers the leader's own response. That response stays fresh for longer than an
+// election takes, so requests are relayed only if a link is cut.
 func (m *members) led(term uint64) (newest pong, ok bool) {
 	for _, p := range m.up() {
 		if p.Leader == "" || p.Leader == m.self.Name || p.Term < term {
@@ -84,18 +82,18 @@ func (m *members) led(term uint64) (newest pong, ok bool) {
 	return newest, ok
 }
 
-// detourNotice is how long requests go through another member before it is logged: one
-// that has just started may hear of the leader before it hears the leader.
+// detourNotice is how long requests must be relayed before that is logged. A node that has just started may learn of
+// the leader from another member before it reaches the leader itself.
 const detourNotice = time.Second
 
-// detour logs that requests go another way than straight to the leader.
+// detour logs when requests start and stop being relayed through another member.
 type detour struct {
 	log      *slog.Logger
-	straight time.Duration // when they did not, last
+	straight time.Duration // last time at which requests were not relayed
 	told     bool
 }
 
-// note takes in the way of requests at a time.
+// note records the current route, and logs if relaying has started or stopped.
 func (d *detour) note(r route, now time.Duration) {
 	if r.via.Name == "" {
 		d.straight = now

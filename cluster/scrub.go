@@ -10,8 +10,8 @@ import (
 const (
 	defaultScrubInterval = 24 * time.Hour
 
-	// firstScrub is how long after the start the first scrub begins at the latest. A node that is
-	// restarted daily would otherwise never run one.
+	// firstScrub is the longest delay between startup and the first scrub. A node that is restarted daily would
+	// otherwise never run one.
 	firstScrub = 10 * time.Minute
 
 	// A scrub pauses for scrubPause after each scrubChunk, which limits it to 16 MiB/s, or 1.3 TiB a day.

@@ -14,27 +14,27 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// ErrCannotReseal is a refusal, as when a master key is not where it is needed. Nothing was changed.
+// ErrCannotReseal means that Reseal was rejected, for example because a member lacks a master key. Nothing was changed.
 var ErrCannotReseal = errors.New("cannot re-encrypt the secrets")
 
-// secretsCheckEvery is how often a node looks whether it has something to say about secrets.
+// secretsCheckEvery is how often a node checks for problems with the secrets and the master key file.
 const secretsCheckEvery = time.Second
 
-// Keyring holds this node's master keys.
+// Keyring returns this node's master keys.
 func (n *Node) Keyring() *keyring.Ring { return n.config.Keyring }
 
-// SecretsStatus tells how the secrets of access keys are kept, by the fingerprints of master keys.
+// SecretsStatus describes how the secrets of access keys are encrypted. Master keys are identified by fingerprint.
 type SecretsStatus struct {
-	SealedUnder string   // the stored ones, or else the first to come; empty: plain
-	MasterKeys  []string // of this node, newest first
+	SealedUnder string   // key that encrypts the stored secrets, or will encrypt the first; empty for plain text
+	MasterKeys  []string // this node's master keys, newest first
 }
 
 func (n *Node) secretsStatus() SecretsStatus {
 	return SecretsStatus{SealedUnder: n.Keyring().InUse(n.Identities()), MasterKeys: n.Keyring().Fingerprints()}
 }
 
-// Reseal moves all secrets to this node's newest master key, in one entry. It returns the key's
-// fingerprint, and how many were not there yet. The error is ErrCannotReseal, or that of Do.
+// Reseal re-encrypts all secrets with this node's newest master key, in one log entry. It returns the key's fingerprint
+// and the number of secrets that it re-encrypted. It fails with ErrCannotReseal, or like Do.
 func (n *Node) Reseal(ctx context.Context) (masterKey string, moved int, err error) {
 	for {
 		moved, err = n.tryReseal(ctx)
@@ -50,7 +50,7 @@ func (n *Node) tryReseal(ctx context.Context) (int, error) {
 		return 0, fmt.Errorf("%w: master key %s is missing on %s: add it to --master-key-file there and restart",
 			ErrCannotReseal, newest, strings.Join(lacking, ", "))
 	}
-	if changed := n.membersWithChangedKeyFile(); len(changed) > 0 { // membersWithout has just pinged them
+	if changed := n.membersWithChangedKeyFile(); len(changed) > 0 { // uses the ping responses that membersWithout has just refreshed
 		return 0, fmt.Errorf("%w: --master-key-file has changed since startup on %s: keep the old keys in the file, and restart there first",
 			ErrCannotReseal, strings.Join(changed, ", "))
 	}
@@ -72,8 +72,8 @@ func (n *Node) tryReseal(ctx context.Context) (int, error) {
 	return len(change.Secrets), nil
 }
 
-// membersWithout names the members that lack a master key, as they say now or have said last:
-// to seal under it would take them out of service.
+// membersWithout pings the other members, and returns those whose latest response lacks the given master key.
+// Encrypting with that key would take them out of service.
 func (n *Node) membersWithout(ctx context.Context, fingerprint string) (names []string) {
 	if n.pings == nil || fingerprint == "" {
 		return nil
@@ -93,7 +93,7 @@ func (n *Node) warnOfSecrets(ctx context.Context) {
 	var said string
 	for {
 		n.pollKeyFile()
-		if len(n.unready()) == 0 { // or the state may be one from before a Reseal
+		if len(n.unready()) == 0 { // an unready node's state may predate a Reseal
 			problem := n.secretsProblem()
 			if problem != "" && problem != said {
 				n.config.Logger.Warn("access key secrets need attention", "problem", problem)
@@ -106,7 +106,8 @@ func (n *Node) warnOfSecrets(ctx context.Context) {
 	}
 }
 
-// secretsProblem is empty if there is none, as in an open cluster without keys.
+// secretsProblem describes what is wrong with how secrets are stored. It returns "" if nothing is, as in an open
+// cluster without keys.
 func (n *Node) secretsProblem() string {
 	const plain = "the log, snapshots and backups contain them in plain text: "
 	ring, identities := n.Keyring(), n.Identities()

@@ -6,9 +6,9 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// seedVersion is the state version that a cluster is bootstrapped with. supported is what all members are known to
-// support, which is the minimum while one of them is silent. The result is higher if that version cannot store the
-// initial settings: a release that lacks a setting cannot have been started with it.
+// seedVersion returns the state version with which to bootstrap a cluster. supported is the version that all members
+// are known to support, or the minimum version if one has not responded. The result is higher if that version cannot
+// store the initial settings, which is safe because a release that lacks a setting cannot have been started with it.
 func seedVersion(services *raftfsm.Registry, seed raftfsm.Settings, supported uint32) uint32 {
 	seed.Version = supported
 	for seed.Version < raftfsm.StateVersion && losesSetting(services, seed) {
@@ -17,7 +17,7 @@ func seedVersion(services *raftfsm.Registry, seed raftfsm.Settings, supported ui
 	if seed.VersionLimit != 0 {
 		seed.Version = min(seed.Version, seed.VersionLimit)
 	}
-	if seed.Access == raftfsm.PoliciesEnforce { // no limit may leave the cluster open
+	if seed.Access == raftfsm.PoliciesEnforce { // enforced access overrides the version limit, which would otherwise leave the cluster open
 		return max(seed.Version, enforceVersion)
 	}
 	return seed.Version

@@ -9,27 +9,25 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// maxAcks is how many ranges of acknowledged numbers one operation carries; what
-// is left rides with the next.
+// maxAcks limits the ranges of acknowledged numbers that one operation carries. The rest go with the next operation.
 const maxAcks = 256
 
-// errAnew says that an operation was refused unexecuted because of its number, and
-// has to begin with another one.
+// errAnew means that an operation's number was rejected and nothing was executed, so it must be retried under a new
+// number.
 var errAnew = fmt.Errorf("%w: operation number rejected", ErrNoLeader)
 
-// errForgotten says that what an operation has done, if anything, will never be
-// known: its session has ended, or its number is finished.
+// errForgotten means that an operation's outcome can never be learned, because its session has expired or its number
+// was already acknowledged.
 var errForgotten = fmt.Errorf("%w: the result is no longer stored", ErrOutcomeUnknown)
 
-// session numbers the operations of this node's clients, so that each can be sent
-// again until its answer arrives (raftfsm.OpenSession). It is safe for concurrent
-// use.
+// session numbers the operations of this node's clients, so that each can be resent until its response arrives without
+// being executed twice (see gateway and raftfsm.OpenSession). It is safe for concurrent use.
 type session struct {
-	id uint64 // 0: operations that need no session, since they may be repeated
+	id uint64 // 0 for idempotent operations, which need no session
 
 	mu        sync.Mutex
 	last      uint64
-	responded raftfsm.NumberRanges // that no operation has told yet
+	responded raftfsm.NumberRanges // finished numbers whose acknowledgment has yet to be sent
 }
 
 func newSession() *session {
@@ -38,8 +36,7 @@ func newSession() *session {
 	return &session{id: binary.LittleEndian.Uint64(id[:]) | 1}
 }
 
-// begin is the origin of the next operation. Its acknowledgements are in the room
-// of buf.
+// begin assigns the next operation number and attaches pending acknowledgments, which it stores in buf's backing array.
 func (s *session) begin(buf []raftfsm.NumberRange) raftfsm.Origin {
 	if s.id == 0 {
 		return raftfsm.Origin{}
@@ -53,9 +50,8 @@ func (s *session) begin(buf []raftfsm.NumberRange) raftfsm.Origin {
 	return o
 }
 
-// end acknowledges the number of an operation: its answer has come, or nobody
-// wants it any more. If the operation may not have told its acknowledgements, they
-// are told again.
+// end queues the acknowledgment of an operation that got its response or was abandoned. Unless told is true, the
+// acknowledgments that the operation carried may not have been applied, so they are queued again.
 func (s *session) end(o raftfsm.Origin, told bool) {
 	if o.Number == 0 {
 		return
@@ -71,16 +67,15 @@ func (s *session) end(o raftfsm.Origin, told bool) {
 	}
 }
 
-// numbering is the place of an operation in the node's session.
+// numbering holds the session and number of one operation across its attempts.
 type numbering struct {
 	session *session
 	origin  raftfsm.Origin
-	maybe   bool // what has this number may have been executed
+	maybe   bool // an attempt under this number may have been executed
 }
 
-// refusal looks at an answer. The error is nil if it is one for the client; else
-// it says what is to be done: errAnew, ErrNoLeader (try again later), or errForgotten
-// (give up).
+// refusal checks an outcome for a session error, and returns nil if the outcome is for the client. Otherwise it returns
+// errAnew (retry under a new number), ErrNoLeader (retry later) or errForgotten (do not retry).
 func (n *numbering) refusal(g *gateway, outcome *raftfsm.Outcome) error {
 	refused, ok := outcome.Err.(*raftfsm.SessionError) //nolint:errorlint // an Outcome.Err is never wrapped
 	switch {
@@ -99,8 +94,8 @@ func (n *numbering) refusal(g *gateway, outcome *raftfsm.Outcome) error {
 	return errAnew
 }
 
-// retire acknowledges the number, so that nothing is executed under it from now
-// on. told says whether its own acknowledgements have certainly been told.
+// retire acknowledges the number, so that nothing more is executed under it. told is true if the acknowledgments that
+// the operation carried are known to have been applied.
 func (n *numbering) retire(told bool) {
 	if n.session != nil {
 		n.session.end(n.origin, told)

@@ -6,14 +6,15 @@ import (
 	"time"
 )
 
-// A snapshot is overdue after snapshotGrace plus snapshotGraceFactor times the duration of the last
-// snapshot or restore. A node that has just started knows only the latter.
+// A snapshot is overdue after snapshotGrace plus snapshotGraceFactor times the duration of the last snapshot or
+// restore. A node that has just started knows only the duration of its restore.
 const (
 	snapshotGrace       = 15 * time.Second
 	snapshotGraceFactor = 4
 )
 
-// snapshotStall says that sends would wait for a snapshot that hangs or keeps failing; it is empty if not.
+// snapshotStall describes a snapshot that hangs or keeps failing while sends depend on it, or returns "" if there is
+// none.
 func (n *Node) snapshotStall() string {
 	waited, overdue := n.group.guarded.snapshotTimer.overdue(n.config.Elapsed())
 	if !overdue || n.group.admission.pending() < maxPendingBodies && !n.gauges.read().fullHeap {
@@ -27,9 +28,9 @@ type snapshotTimer struct {
 	mu      sync.Mutex
 	running bool
 	first   time.Duration // when the first attempt began
-	attempt time.Duration // when the latest one began
-	took    time.Duration // by the last successful attempt, or by a longer restore since
-	restore time.Duration // the longest restore
+	attempt time.Duration // when the latest attempt began
+	took    time.Duration // duration of the last successful attempt, or of a longer restore since
+	restore time.Duration // duration of the longest restore
 }
 
 func (t *snapshotTimer) begin(now time.Duration) {
@@ -52,7 +53,7 @@ func (t *snapshotTimer) restored(took time.Duration) {
 	t.took, t.restore = max(t.took, took), max(t.restore, took)
 }
 
-// restoreAllowance is how long a restore may take, judging by the earlier ones.
+// restoreAllowance returns how long a restore may take, based on the longest one so far.
 func (t *snapshotTimer) restoreAllowance() time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()

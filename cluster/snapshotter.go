@@ -17,88 +17,101 @@ import (
 )
 
 const (
-	// snapshotLogBytes is how much may be written to the log before a snapshot
-	// is due; so much is applied again after a restart.
+	// snapshotLogBytes is how many bytes of new log make a snapshot due, and thus about how much a restart replays.
 	snapshotLogBytes = 64 << 20
 
-	// snapshotBodyBytes is how many bytes of bodies may be in no snapshot before
-	// one is due. Admission stops at twice as much.
+	// snapshotBodyBytes is how many bytes of unsaved bodies make a snapshot due. Backpressure starts at twice that.
 	snapshotBodyBytes = maxPendingBodies / 2
 
-	// snapshotMemoryShare is the same as a part of the memory limit, at which
-	// admission stops too: with a small one the bodies would fill it and wait for a
-	// snapshot that never comes.
+	// A snapshot is also due when unsaved bodies take 1/snapshotMemoryShare of the memory limit. With a small limit,
+	// backpressure would otherwise stop sends before any other trigger is reached.
 	snapshotMemoryShare = 4
 
-	// snapshotFreedBytes is by how much the bodies of live messages may shrink
-	// before a snapshot is due, which gives their place on disk back.
+	// snapshotFreedBytes is how many bytes of deleted bodies make a snapshot due, which reclaims their disk space.
 	snapshotFreedBytes = 1 << 30
 
-	// snapshotHalfBytes is the same, if it is half of what is on disk.
+	// snapshotHalfBytes replaces snapshotFreedBytes when deleted bodies make up at least half of the bodies on disk.
 	snapshotHalfBytes = snapshotLogBytes
 
-	// snapshotScarceBytes is the same of both, and of the log, while the disk is
-	// below its reserve, or memory over its limit: what can be given back is, soon.
+	// snapshotScarceBytes replaces the thresholds for new log, unsaved bodies and deleted bodies while disk space or
+	// memory is short, so that space is reclaimed early.
 	snapshotScarceBytes = 1 << 20
 
-	// snapshotPause is kept after a snapshot, in multiples of its duration, so
-	// that a large state is not written all the time.
+	// snapshotPause is the pause after a snapshot, as a multiple of its duration, so that a large state is not written
+	// continuously.
 	snapshotPause = 4
 
-	// snapshotReleasedPause is the least time between snapshots that are taken only because some body
-	// is gone. A member whose disk is low alone sees that all the time, since nothing is throttled.
+	// snapshotReleasedPause is the minimum time between snapshots that a low disk triggers because some body was
+	// deleted. If only this member's disk is low, nothing is throttled, and bodies are deleted all the time.
 	snapshotReleasedPause = 5 * time.Second
 
-	// snapshotAge is when any change makes a snapshot due.
+	// snapshotAge is the age of the last snapshot at which any change makes a new one due.
 	snapshotAge = 10 * time.Minute
 
 	// snapshotRetry is the pause after a snapshot that failed.
 	snapshotRetry = 10 * time.Second
 
-	// snapshotLook is how often the triggers are looked at.
+	// snapshotLook is how often the triggers are checked.
 	snapshotLook = 250 * time.Millisecond
 )
 
-// snapshotter has raft take a snapshot when one is due, never two at a time.
+// snapshotter decides when Raft takes a snapshot. Every node decides for itself.
+//
+// A snapshot lets the log be trimmed, moves unsaved message bodies from memory to segment files, and reclaims the space
+// of deleted bodies. Raft's own trigger counts entries, which measures none of these, so due instead checks the bytes
+// of new log, of unsaved bodies and of deleted bodies, and the age of the last snapshot. Apply pauses only while the
+// state machine copies its state (raftMachine.Snapshot); the copy is written in the background.
+//
+// Invariants:
+//
+//   - At most one snapshot is taken or installed at a time. Backups and repairs also go through group.snapshotting.
+//   - Backpressure cannot wait for a snapshot that never becomes due: the threshold for unsaved bodies is below
+//     admission's limit, and drops further under memory pressure.
+//   - A low disk triggers an early snapshot only if that is likely to free space without filling the disk first
+//     (gains).
+//   - The triggers never wait for apply, because they read totals that the state machine publishes after each batch.
+//
+// Only the goroutine of run uses the mutable fields, apart from the atomic counter taken. Lock order:
+// group.snapshotting, then the state machine's lock.
 type snapshotter struct {
 	take    func() error
-	applied func() uint64 // index of the last entry
+	applied func() uint64 // returns the applied index
 	written func() uint64 // bytes written to the log so far
 	pending func() int64  // bytes of bodies in no snapshot
-	bodies  int64         // so many of which make one due
+	bodies  int64         // value of pending at which a snapshot is due
 	live    func() liveBodies
 	disk    func() (free int64, low bool)
-	full    func() bool // memory is over its limit
+	full    func() bool // reports whether memory is over its limit
 	elapsed func() time.Duration
-	ending  func() bool // the node gives up a snapshot that is being written
-	entries uint64      // test knob: due after so many entries; 0: off
+	ending  func() bool // reports whether the node is stopping, which aborts a snapshot in progress
+	entries uint64      // for tests: a snapshot is due after this many entries; 0 disables that
 	machine *raftMachine
 	log     *slog.Logger
 
 	last     snapshotMark
-	peak     uint64 // most live bodies that were seen since
-	previous uint64 // live bodies at the last look
-	released bool   // some look since has found fewer than the one before
+	peak     uint64 // highest count of live bodies since the last snapshot
+	previous uint64 // count of live bodies at the previous check
+	released bool   // the count of live bodies has dropped at some check since the last snapshot
 	failedAt time.Duration
 	failed   bool
 	taken    atomic.Uint64
 }
 
-// snapshotMark is where things stood when a snapshot began.
+// snapshotMark holds the values of the trigger counters when a snapshot began.
 type snapshotMark struct {
 	applied  uint64
 	written  uint64
 	messages uint64
-	at       time.Duration // when it ended
+	at       time.Duration // when the snapshot finished
 	duration time.Duration
 }
 
-// liveBodies is what the snapshotter knows of the state and the body store. Sizes are in bytes.
+// liveBodies has the statistics of the state and the body store that the triggers use. Sizes are in bytes.
 type liveBodies struct {
-	messages uint64 // references to bodies, of all services
-	size     uint64 // of a body on disk, on average
-	disk     uint64 // of all bodies on disk, including dead ones
-	state    uint64 // about what a snapshot takes without bodies
+	messages uint64 // number of references to bodies, over all services
+	size     uint64 // average size of a body on disk
+	disk     uint64 // total size of the bodies on disk, including deleted ones
+	state    uint64 // estimated size of a snapshot without bodies
 }
 
 func countLive(machine *raftfsm.Machine, segments wal.SegmentStats) liveBodies {
@@ -106,8 +119,8 @@ func countLive(machine *raftfsm.Machine, segments wal.SegmentStats) liveBodies {
 	return liveBodies{messages: uint64(all.Bodies), size: uint64(segments.Bytes) / max(segments.Bodies, 1), disk: uint64(segments.Bytes), state: uint64(all.Memory)}
 }
 
-// newSnapshotter begins where the newest snapshot stands: what was written to
-// the log since counts, or a node that is killed often would never take one.
+// newSnapshotter returns a snapshotter that counts from the newest existing snapshot. The log written since then counts
+// too, or a node that is killed often would never take a snapshot.
 func newSnapshotter(c Config, g *group, s *store.Stores, disk *gauges) *snapshotter {
 	last, newest := g.raft.Load().LastIndex(), snapshotIndex(g.raft.Load())
 	replayed := uint64(0)
@@ -132,12 +145,12 @@ func newSnapshotter(c Config, g *group, s *store.Stores, disk *gauges) *snapshot
 		entries: c.SnapshotEntries,
 		machine: g.guarded,
 		log:     c.Logger,
-		// raft's own entries, which the machine does not count, may come last.
+		// The snapshot may end with Raft's own entries, which the state machine's applied index does not count.
 		last: snapshotMark{applied: min(newest, g.machine.AppliedIndex()), messages: live().messages, at: c.Elapsed()},
 	}
 }
 
-// run looks at the triggers until ctx is done.
+// run checks the triggers and takes snapshots until ctx is done.
 func (s *snapshotter) run(ctx context.Context) {
 	for ticks := time.Tick(snapshotLook); ctxtime.AwaitTick(ctx, ticks); {
 		if s.due() {
@@ -149,7 +162,7 @@ func (s *snapshotter) run(ctx context.Context) {
 // bodiesForSnapshot returns how many bytes of unsaved bodies make a snapshot due.
 func bodiesForSnapshot(memory int64) int64 { return min(snapshotBodyBytes, memory/snapshotMemoryShare) }
 
-// due reports whether one of the triggers says that it is time.
+// due reports whether any trigger calls for a snapshot now.
 func (s *snapshotter) due() bool {
 	now, changes, live := s.elapsed(), s.applied()-s.last.applied, s.live()
 	s.released, s.previous = s.released || live.messages < s.previous, live.messages
@@ -183,12 +196,12 @@ func (s *snapshotter) due() bool {
 	return s.gains(live, max(written, freed))
 }
 
-// gains reports whether the disk is below its reserve, and a snapshot is likely to give some of it
-// back without filling it first.
+// gains reports whether the disk is below its reserve and a snapshot is likely to free space without filling the disk
+// first.
 //
-// The state does not know which bodies are large, so any that is gone is worth a snapshot if there is
-// space for all that it could write. With less space, half of the bodies must be gone, and the
-// live part of those that are in no snapshot must fit.
+// The state does not know the sizes of bodies, so any deleted body justifies a snapshot if there is space for
+// everything that the snapshot could write. With less space, half of the bodies must have been deleted, and the unsaved
+// bodies that are still live must fit.
 func (s *snapshotter) gains(live liveBodies, changedBytes uint64) bool {
 	free, low := s.disk()
 	switch {
@@ -202,8 +215,7 @@ func (s *snapshotter) gains(live liveBodies, changedBytes uint64) bool {
 	return float64(free) >= float64(s.pending())*float64(live.messages)/float64(max(s.peak, 1))
 }
 
-// freed is about how many bytes of bodies fewer are live than at the last
-// snapshot.
+// freed estimates by how many bytes the live bodies have shrunk since the last snapshot.
 func (s *snapshotter) freed(live liveBodies) uint64 {
 	if live.messages >= s.last.messages {
 		return 0
@@ -218,7 +230,7 @@ func (s *snapshotter) snapshot(ctx context.Context) {
 	now := s.elapsed()
 	switch {
 	case errors.Is(err, raft.ErrNothingNewToSnapshot):
-	case errors.Is(err, wal.ErrClosed): // the node ends
+	case errors.Is(err, wal.ErrClosed): // the node is closing
 		return
 	case err != nil:
 		s.failed, s.failedAt = true, now
@@ -228,7 +240,7 @@ func (s *snapshotter) snapshot(ctx context.Context) {
 		return
 	default:
 		s.taken.Add(1)
-		if s.full() { // sends wait for what is alive to be counted anew
+		if s.full() { // sends stay throttled until a garbage collection measures the smaller heap
 			runtime.GC()
 		}
 		s.log.Info("snapshot taken", "applied", mark.applied, "duration", now-began, "pause", s.machine.newest())
