@@ -12,16 +12,16 @@ type (
 	// GetAlarm is a read that returns an Alarm.
 	GetAlarm struct{ Key }
 
-	// ListAlarms is a read that returns an AlarmPage of an account's alarms, sorted by name.
-	// A filter that is zero matches all.
+	// ListAlarms is a read that returns an AlarmPage of an account's alarms, sorted by name. A filter field with its
+	// zero value matches every alarm.
 	ListAlarms struct {
 		Account      string
 		Names        []string
 		Prefix       string
 		State        StateValue
 		ActionPrefix string
-		Metric       *metricdata.Metric // matches only alarms on a single statistic
-		After        string             // a name
+		Metric       *metricdata.Metric // if set, matches only single-metric alarms on this metric
+		After        string             // name of the last alarm on the previous page
 		Limit        int
 	}
 	// AlarmPage is the result of ListAlarms. It omits tags.
@@ -30,13 +30,13 @@ type (
 		More   bool
 	}
 
-	// ListHistory is a read that returns a HistoryPage of an account's alarms, by default newest first.
-	// A filter that is zero matches all.
+	// ListHistory is a read that returns a HistoryPage of an account's alarm history, by default newest first. A filter
+	// field with its zero value matches every item.
 	ListHistory struct {
 		Account    string
 		Name       string
 		Type       HistoryType
-		Start, End clustertime.Time // inclusive
+		Start, End clustertime.Time // inclusive time range
 		Ascending  bool
 		After      uint64 // the Sequence of the previous page's last item
 		Limit      int
@@ -48,7 +48,7 @@ type (
 	}
 )
 
-// maxPageSize ends a page early, once it has this many bytes.
+// maxPageSize is the size in bytes at which a page ends, even if it has fewer items than requested.
 const maxPageSize = 512 << 10
 
 func (s *State) list(c ListAlarms) (page AlarmPage) {

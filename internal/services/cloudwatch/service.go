@@ -7,7 +7,7 @@ const Name = "cloudwatch"
 
 const resourceType fsm.ResourceType = 3
 
-// Service is the state machine part of the service.
+// Service registers CloudWatch's commands, results and state with the replicated state machine.
 var Service = &fsm.Service{
 	Name:  Name,
 	Since: 5,
@@ -44,7 +44,7 @@ func describe(command any) (info fsm.CommandInfo) {
 	switch c := command.(type) {
 	case PutAlarm:
 		info.Creates = true
-	case SetAlarmState: // it publishes as often as a client asks
+	case SetAlarmState: // each call may publish a notification, so backpressure must apply
 		info.Grows = true
 	case PutMetricData:
 		info.Grows = true

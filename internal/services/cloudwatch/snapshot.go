@@ -49,7 +49,7 @@ func snapshotFields(f *fields.Walk, s snapshot) snapshot {
 	return s
 }
 
-// byPointer adapts a codec to immutable values, which writing must not assign to.
+// byPointer adapts a value codec to pointers. The values are immutable, so encoding must not assign to them.
 func byPointer[T any](walk func(*fields.Walk, T) T) func(*fields.Walk, *T) *T {
 	return func(f *fields.Walk, v *T) *T {
 		if f.Reading {

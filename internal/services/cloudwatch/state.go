@@ -10,15 +10,15 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// State implements fsm.State and fsm.AccountCleaner.
+// State holds the replicated alarms, alarm history and custom series. It implements fsm.State and fsm.AccountCleaner.
 //
-// It is no fsm.Pauser, because alarms reach the outside world only through subscriptions, which a
-// restore pauses. It is no fsm.Enforcer, because they publish only to topics of their own account.
+// It does not need fsm.Pauser: alarms reach the outside world only through subscriptions, which a restore pauses. It
+// does not need fsm.Enforcer: alarms publish only to topics in their own account.
 type State struct {
 	alarms   []*Alarm // sorted by key
-	revision uint64   // the latest of any alarm
+	revision uint64   // latest revision assigned to any alarm
 	history  history
-	series   []series // of custom metrics, sorted
+	series   []series // custom metric series, sorted
 	ledger   usage.Ledger
 }
 
@@ -32,10 +32,10 @@ func newState() *State {
 
 func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, newState) }
 
-// Alarms returns all alarms, sorted by account and name. The result may be kept beyond the view.
+// Alarms returns all alarms, sorted by account and name. The result stays valid after the view ends.
 func Alarms(v fsm.View) []*Alarm { return slices.Clone(stateOf(v).alarms) }
 
-// Lookup returns one alarm.
+// Lookup returns the alarm with the given key, and whether it exists.
 func Lookup(v fsm.View, key Key) (*Alarm, bool) {
 	a := stateOf(v).find(key)
 	return a, a != nil
@@ -48,7 +48,7 @@ func (s *State) alarmUsage() share.Usage {
 	return share.Count(s.alarms, func(a *Alarm) string { return a.Account })
 }
 
-// History returns a page of the history.
+// History returns a page of the alarm history.
 func History(v fsm.View, q ListHistory) HistoryPage { return stateOf(v).history.list(q) }
 
 func (s *State) search(key Key) (int, bool) {
@@ -62,7 +62,6 @@ func (s *State) find(key Key) *Alarm {
 	return nil
 }
 
-// store adds or replaces an alarm.
 func (s *State) store(a *Alarm) {
 	if i, found := s.search(a.Key); found {
 		s.countAlarm(s.alarms[i], -1)
@@ -123,8 +122,8 @@ func (*State) Tick(fsm.Entry) {}
 // NextTick implements fsm.State.
 func (*State) NextTick() (clustertime.Time, bool) { return 0, false }
 
-// Recover has nothing to take out of service, because a command replaces an alarm as a whole. A
-// panic in a publish is isolated by SNS, and recorded as a failed action.
+// Recover has nothing to isolate after a panic, because commands replace an alarm atomically. SNS isolates a panic
+// during a publish, which is then recorded as a failed action.
 func (*State) Recover(fsm.Entry, any, [][]byte) fsm.ResourceID { return fsm.ResourceID{} }
 
 // SkipIdentifiers advances the revision, from which the IDs of notifications are derived.

@@ -15,11 +15,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Notification is what a transition publishes to the topics of the new state.
+// Notification is the SNS message that a transition publishes to the topics configured for the new state.
 type Notification struct{ Subject, Message string }
 
-// Transition is a change of an alarm's state. Its texts describe the alarm at Revision, including
-// the old state, so it applies only to that revision.
+// Transition is a change of an alarm's state. Its reason and notification describe the alarm at Revision, including the
+// old state, so the transition applies only to that revision.
 type Transition struct {
 	Key
 	Revision uint64
@@ -27,7 +27,7 @@ type Transition struct {
 	// the next leader evaluates it again with different datapoints.
 	WindowEnd    clustertime.Time
 	Status       Status
-	Notification Notification // unused if no action runs
+	Notification Notification // unused if the transition triggers no action
 }
 
 type (
@@ -38,19 +38,20 @@ type (
 	// Recorded is the result of RecordTransitions.
 	Recorded struct {
 		Applied int
-		Left    int // transitions at the end that were not reached, because the topics' policies took too many steps
+		Left    int // trailing transitions left unprocessed because topic policy checks used up the step budget
 	}
-	// SetAlarmState applies a client's transition, whose WindowEnd is ignored, or fails with Stale.
+	// SetAlarmState applies a transition requested by a client, ignoring its WindowEnd. It fails with Stale if the
+	// alarm's revision has changed.
 	SetAlarmState struct{ Transition }
 )
 
-// These bound the work and the size of one RecordTransitions. Package sns bounds the fan-out.
+// Limits on the work and the size of one RecordTransitions command. Package sns limits the fan-out.
 const (
 	maxBatchTransitions = 32
 	maxBatchSize        = 256 << 10
 )
 
-// Batches splits transitions into commands. Propose one at a time, so that each is in its own log entry.
+// Batches splits transitions into commands. Propose them one at a time, so that each gets its own log entry.
 func Batches(transitions []Transition) iter.Seq[RecordTransitions] {
 	return func(yield func(RecordTransitions) bool) {
 		first, size := 0, 0
@@ -94,7 +95,7 @@ func (s *State) setState(e fsm.Entry, t Transition) error {
 	return nil
 }
 
-// transition changes the state and runs its actions. An action that fails does not undo the change.
+// transition changes an alarm's state and runs the new state's actions. A failed action does not undo the change.
 func (s *State) transition(e fsm.Entry, a Alarm, t Transition, urgent bool) {
 	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: StateChanged, Old: a.Status, New: t.Status})
 	a.Status, a.StateUpdated, a.WindowEnd, a.Revision = t.Status, e.Now(), t.WindowEnd, s.nextRevision()

@@ -10,7 +10,7 @@ var (
 	kindHistory = &usage.Kind{Name: "alarm history items", Class: usage.Records}
 )
 
-// The estimated bytes of each part besides its texts.
+// Estimated memory per object in bytes, excluding its strings.
 const (
 	alarmOverhead   = 500
 	queryOverhead   = 250
@@ -21,8 +21,8 @@ const (
 // Usage implements fsm.State. Datapoints are in each node's metric history, which has its own limit.
 func (s *State) Usage() *usage.Ledger { return &s.ledger }
 
-// countAlarm adds an alarm to the ledger, or with n = -1 removes it. Its texts count twice, because the
-// metric history keeps the names of the metrics that it watches.
+// countAlarm adds an alarm to the usage ledger, or removes it if n is -1. Its strings count twice, because the metric
+// history also stores the names of the metrics that the alarm watches.
 func (s *State) countAlarm(a *Alarm, n int) {
 	var texts fields.Walk
 	alarmFields(&texts, *a)
@@ -30,7 +30,7 @@ func (s *State) countAlarm(a *Alarm, n int) {
 	s.ledger.Add(a.Account, kindAlarms, usage.Amount{Count: 1, Memory: memory}.Times(n))
 }
 
-// count does the same for an item of the history.
+// count adds a history item to the usage ledger, or removes it if n is -1.
 func (h *history) count(item *HistoryItem, n int) {
 	h.ledger.Add(item.Account, kindHistory, usage.Amount{Count: 1, Memory: historyOverhead + item.size()}.Times(n))
 }

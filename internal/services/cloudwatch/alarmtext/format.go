@@ -49,11 +49,11 @@ func (d double) MarshalJSON() ([]byte, error) {
 // noncharacters are valid in JSON, but not in the body of an SQS message.
 var noncharacters = strings.NewReplacer("\ufffe", `\ufffe`, "\uffff", `\uffff`)
 
-// encode returns compact JSON. Unlike json.Marshal, it leaves the ">" of a reason as it is.
+// encode returns compact JSON. Unlike json.Marshal, it does not escape the ">" that occurs in state reasons.
 func encode(document any) string {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(document) // the documents of this package have no value that can fail
+	_ = encoder.Encode(document) // this package's documents contain no value that can fail to encode
 	return noncharacters.Replace(strings.TrimSuffix(text.String(), "\n"))
 }

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// maxSubject is SNS's limit, in characters.
+// maxSubject is the maximum length of an SNS subject, in characters.
 const maxSubject = 100
 
 // Notification returns the SNS message that announces an alarm's change from its current status to next.
@@ -39,7 +39,7 @@ func Notification(scope arns.Scope, a *cloudwatch.Alarm, next cloudwatch.Status,
 	}
 }
 
-// subject shortens the name to fit, and replaces what a subject must not contain.
+// subject builds the SNS subject. It truncates the alarm name to fit and replaces forbidden characters with spaces.
 func subject(state cloudwatch.StateValue, name, region string) string {
 	const ellipsis = "..."
 	prefix, suffix := string(state)+`: "`, `" in `+region
@@ -55,7 +55,7 @@ func subject(state cloudwatch.StateValue, name, region string) string {
 	return prefix + name + suffix
 }
 
-// message and the types below it have AWS's members in AWS's order.
+// message is the JSON body of a notification. It and its nested types list the same members as AWS, in the same order.
 type message struct {
 	AlarmName                          string
 	AlarmDescription                   *string

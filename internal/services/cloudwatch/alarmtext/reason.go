@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// The API's limits on StateReason and StateReasonData, and how many datapoints a text lists that would exceed its limit.
+// The API's length limits on StateReason and StateReasonData. A text over its limit lists only shortList datapoints.
 const (
 	maxReason     = 1023
 	maxReasonData = 4000
@@ -32,7 +32,7 @@ type Datapoint struct {
 	Value, SampleCount float64 // metric math has no sample count
 }
 
-// Status returns the state of an evaluation with its reason and reason data.
+// Status returns the alarm status that results from an evaluation: the state, reason and reason data.
 func Status(c *cloudwatch.Config, e Evaluation) cloudwatch.Status {
 	status := cloudwatch.Status{Value: e.State, Reason: reason(c, e, len(e.Datapoints)), ReasonData: reasonData(c, e, len(e.Datapoints))}
 	if len(status.Reason) > maxReason {
@@ -51,7 +51,7 @@ var comparisons = map[cloudwatch.Comparison]string{
 	cloudwatch.LessThanOrEqual:    "less than or equal to",
 }
 
-// reason lists the datapoints that support the state, up to a limit.
+// reason builds the StateReason text, which lists at most limit datapoints that support the state.
 func reason(c *cloudwatch.Config, e Evaluation, limit int) string {
 	n, inAlarm := c.EvaluationPeriods, e.State == cloudwatch.StateAlarm
 	if e.State == cloudwatch.StateInsufficientData {
@@ -131,7 +131,7 @@ type evaluatedDatapoint struct {
 	Value       *double `json:"value,omitempty"`
 }
 
-// reasonData describes the newest datapoints, up to a limit.
+// reasonData builds the StateReasonData JSON from the newest datapoints, using at most limit of them.
 func reasonData(c *cloudwatch.Config, e Evaluation, limit int) string {
 	doc := reasonDocument{
 		Version: "1.0", QueryDate: Timestamp(e.At), Unit: c.Stat.Unit, Statistic: c.Stat.Stat, Period: period(c),

@@ -1,6 +1,6 @@
 package alarmtext
 
-// regionNames are the names of regions in notifications. They are those of the AWS SDKs, which do not
+// regionNames maps region codes to the display names used in notifications. The names match the AWS SDKs, which do not
 // export their table, except that CloudWatch still calls the older European regions "EU".
 var regionNames = map[string]string{
 	"af-south-1":      "Africa (Cape Town)",

@@ -65,7 +65,7 @@ func (s *service) addProblems(facts *trouble.Facts) {
 	}
 }
 
-// cannotExist reports whether no service supplies a metric, and PutMetricData cannot either.
+// cannotExist reports whether m can never have data: no service emits it, and PutMetricData would reject it.
 func (s *service) cannotExist(m metricdata.Metric) bool {
 	if isFindings(m) {
 		return watchedSeverity(m) == ""
@@ -73,8 +73,8 @@ func (s *service) cannotExist(m metricdata.Metric) bool {
 	return cloudwatch.IsReserved(m.Namespace) && !s.node.MetricStore().Declares(metricquery.StoreMetric("", m))
 }
 
-// topicWithoutSubscriber returns a topic of an alarm that has no confirmed subscription, and whether
-// it exists. It does not use the facts, whose topics may be older than the alarm.
+// topicWithoutSubscriber returns the first of an alarm's topics that has no confirmed subscription, and whether that
+// topic exists. It reads the current state, because the topic list in trouble.Facts may predate the alarm.
 func (s *service) topicWithoutSubscriber(a *cloudwatch.Alarm) (name string, exists bool) {
 	actions := actionsOf(a)
 	s.node.View(func(v raftfsm.View) {
@@ -88,7 +88,7 @@ func (s *service) topicWithoutSubscriber(a *cloudwatch.Alarm) (name string, exis
 	return name, exists
 }
 
-// denyingTopic returns the topic of an alarm whose explicit Deny has the most effect.
+// denyingTopic returns the alarm's topic whose policy has the strongest explicit Deny against it, and the effect.
 func (s *service) denyingTopic(a *cloudwatch.Alarm, now sqs.Time) (name string, effect target.Denial) {
 	from, actions := a.Sender(s.node.Settings().ARNs()), actionsOf(a)
 	s.node.View(func(v raftfsm.View) {

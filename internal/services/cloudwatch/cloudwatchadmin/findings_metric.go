@@ -13,8 +13,8 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// rediscoveryMinutes is how long a new leader may take to find the problems that only a leader
-// knows, such as a function that has been unreachable for a minute.
+// rediscoveryMinutes is how long a new leader may take to rediscover the problems that only the leader can detect, such
+// as a function that has been unreachable for a minute.
 const rediscoveryMinutes = 2
 
 var (
@@ -24,10 +24,10 @@ var (
 	}
 )
 
-// FindingsSource declares the metric Findings. Its minutes are unknown until New has been called.
+// FindingsSource declares the Findings metric. The metric is recorded as unknown until New has been called.
 func FindingsSource() metricrecorder.Source { return metricrecorder.Source{Schema: findingsSchema} }
 
-// findingsReader samples the metric Findings. Every node does, so that a new leader has its history.
+// findingsReader samples the Findings metric. It runs on every node, so that a new leader already has the history.
 type findingsReader struct {
 	*service
 	term     uint64
@@ -52,7 +52,7 @@ type findingsSample struct {
 	findings       []trouble.Finding
 	complete       bool
 	newLeader      bool
-	clusterAccount string // has the findings that belong to no account
+	clusterAccount string // account that is charged with findings that have no account of their own
 }
 
 type findingsSeries struct {
@@ -60,8 +60,8 @@ type findingsSeries struct {
 	severity trouble.Severity
 }
 
-// readings counts the findings for each series that an alarm watches. If some may be missing, a count
-// is a lower bound. That still raises an alarm, but a zero is left unknown so that it clears none.
+// readings counts the findings for each series that an alarm watches. If findings may be missing, the count is a lower
+// bound: a positive count can still raise an alarm, but a zero is omitted so that it cannot clear an alarm.
 func (s findingsSample) readings(alarms []*cloudwatch.Alarm) (readings []metricstore.Reading) {
 	counts, raised, notified := map[findingsSeries]uint64{}, map[findingsSeries]bool{}, map[trouble.Subject]bool{}
 	for _, a := range alarms {
@@ -73,8 +73,8 @@ func (s findingsSample) readings(alarms []*cloudwatch.Alarm) (readings []metrics
 		}
 	}
 	for _, f := range s.findings {
-		// Neither an alarm's state nor the loss of its notification may raise it again. And one
-		// misconfigured alarm would keep the count above zero, so that nothing else could page.
+		// Skip findings about alarms and about the topics that Findings alarms notify, so that an alarm cannot
+		// retrigger itself. Also, one misconfigured alarm would keep the count above zero and mask every later finding.
 		if f.Subject.Type != AlarmSubject && !notified[f.Subject] {
 			counts[findingsSeries{cmp.Or(f.Subject.Account, s.clusterAccount), f.Severity}]++
 		}

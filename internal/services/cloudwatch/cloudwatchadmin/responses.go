@@ -5,8 +5,8 @@ import "holdfast.internal/internal/services/cloudwatch"
 // AlarmList is the response of GET /alarms.
 type AlarmList struct {
 	Alarms []Alarm                       `json:"alarms"`
-	Counts map[cloudwatch.StateValue]int `json:"counts"`         // of all pages, and regardless of ?state=
-	Next   string                        `json:"next,omitempty"` // the ?after= of the next page
+	Counts map[cloudwatch.StateValue]int `json:"counts"`         // alarms per state across all pages, ignoring the ?state= filter
+	Next   string                        `json:"next,omitempty"` // value of ?after= that fetches the next page
 }
 
 // Alarm is a metric alarm in a list.
@@ -15,7 +15,7 @@ type Alarm struct {
 	Name           string                `json:"name"`
 	State          cloudwatch.StateValue `json:"state"`
 	SinceMS        int64                 `json:"since_ms"`
-	Condition      string                `json:"condition"` // in words
+	Condition      string                `json:"condition"` // human-readable description of when the alarm fires
 	ActionsEnabled bool                  `json:"actions_enabled"`
 }
 
@@ -29,7 +29,7 @@ type AlarmDetails struct {
 	TreatMissingData cloudwatch.MissingData `json:"treat_missing_data"`
 	Actions          []Action               `json:"actions"`
 	Tags             map[string]string      `json:"tags"`
-	UpdatedMS        int64                  `json:"updated_ms"` // of the configuration
+	UpdatedMS        int64                  `json:"updated_ms"` // time of the last configuration change
 	History          []Event                `json:"history"`    // newest first
 }
 
@@ -42,7 +42,7 @@ type Query struct {
 // Action is a topic that an alarm notifies when it enters a state.
 type Action struct {
 	State cloudwatch.StateValue `json:"state"`
-	Topic string                `json:"topic"` // in the alarm's account
+	Topic string                `json:"topic"` // name of a topic in the alarm's account
 }
 
 // Event is an item of an alarm's history.
@@ -50,5 +50,5 @@ type Event struct {
 	AtMS    int64            `json:"at_ms"`
 	Kind    cloudwatch.Event `json:"kind"`
 	Summary string           `json:"summary"`
-	Reason  string           `json:"reason,omitempty"` // of a change of state
+	Reason  string           `json:"reason,omitempty"` // set only for a state change
 }

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// pageSize is the number of alarms in a list, and of the items in the history of one.
+// pageSize is the maximum number of alarms per page, and of history items returned for one alarm.
 const pageSize = 100
 
 const withheldCondition = "(details require the holdfast:Read permission on the alarm)"
@@ -24,7 +24,7 @@ func (s *service) listAlarms(w http.ResponseWriter, r *http.Request) {
 	alarms := slices.DeleteFunc(s.alarms(), func(a *cloudwatch.Alarm) bool {
 		return account != "" && a.Account != account || !s.port.Lists(r, subjectOf(a.Key)) ||
 			queue != "" && !hasDimension(a, "QueueName", queue) || topic != "" && !hasDimension(a, "TopicName", topic) ||
-			queue+topic != "" && !s.mayRead(r, a) // the filter would reveal what it watches
+			queue+topic != "" && !s.mayRead(r, a) // filtering would reveal which resource the alarm watches
 	})
 	list, state := AlarmList{Alarms: []Alarm{}, Counts: countByState(alarms)}, cloudwatch.StateValue(r.FormValue("state"))
 	if _, valid := list.Counts[state]; state != "" && !valid {
@@ -54,7 +54,6 @@ func (s *service) mayRead(r *http.Request, a *cloudwatch.Alarm) bool {
 	return s.port.Allows(r, adminapi.Readers(adminapi.Fixed(subjectOf(a.Key))))
 }
 
-// metricsOf lists the metrics that an alarm watches.
 func metricsOf(a *cloudwatch.Alarm) (metrics []metricdata.Metric) {
 	for _, q := range a.Queries() {
 		if q.MetricStat != nil {

@@ -1,6 +1,5 @@
-// Package cloudwatchadmin shows alarms to operators: it has their routes on the admin port, their
-// Prometheus metric and their findings. It also supplies the CloudWatch metric Findings, with which
-// an alarm can watch all other findings.
+// Package cloudwatchadmin exposes alarms to operators through admin API routes, a Prometheus metric and findings. It
+// also supplies the CloudWatch metric Findings, which lets an alarm watch all other findings.
 //
 // Alarms are replicated, so any node reads them locally.
 package cloudwatchadmin
@@ -20,7 +19,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// AlarmSubject is the type of the subject of findings about an alarm.
+// AlarmSubject is the subject type of findings about an alarm.
 const AlarmSubject trouble.SubjectType = "alarm"
 
 var alarmsMetric = prometheus.NewDesc("holdfast_cloudwatch_alarms",
@@ -31,11 +30,11 @@ type service struct {
 	port adminapi.Port
 }
 
-// New returns the admin part of CloudWatch. The node must have the source FindingsSource.
+// New returns CloudWatch's part of the admin API. FindingsSource must be among the node's metric sources.
 func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	s := &service{node, port}
 	return adminapi.Part{
-		// The name of an alarm is in the query, because names such as ".." do not survive in a path.
+		// The alarm name is a query parameter, because a name such as ".." cannot be passed in a URL path.
 		Routes: []adminapi.Route{
 			adminapi.NewRoute("GET /alarms", "ListAlarms", adminapi.Readers(adminapi.QueryAccount), port.WhenReady(s.listAlarms)),
 			adminapi.NewRoute("GET /alarm", "GetAlarm", adminapi.Readers(queryAlarm), port.WhenReady(s.getAlarm)),
@@ -48,7 +47,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	}
 }
 
-// alarms are sorted by account and name.
+// alarms returns all alarms, sorted by account and name.
 func (s *service) alarms() (all []*cloudwatch.Alarm) {
 	s.node.View(func(v raftfsm.View) { all = cloudwatch.Alarms(v) })
 	return all
@@ -85,7 +84,7 @@ func (s *service) collect(out chan<- prometheus.Metric, scrape adminapi.Scrape) 
 	}
 }
 
-// countByState has an entry for every state.
+// countByState returns the number of alarms in each state, including states with no alarms.
 func countByState(alarms []*cloudwatch.Alarm) map[cloudwatch.StateValue]int {
 	counts := map[cloudwatch.StateValue]int{cloudwatch.StateOK: 0, cloudwatch.StateAlarm: 0, cloudwatch.StateInsufficientData: 0}
 	for _, a := range alarms {

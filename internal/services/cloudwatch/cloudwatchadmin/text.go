@@ -11,17 +11,18 @@ import (
 	"holdfast.internal/internal/services/cloudwatch"
 )
 
-// maxWatchedText keeps lists and findings small: an alarm's configuration can have kilobytes.
+// maxWatchedText limits the metric description in lists and findings, as an alarm's configuration can be kilobytes.
 const maxWatchedText = 300
 
 var comparisonTexts = map[cloudwatch.Comparison]string{
 	cloudwatch.GreaterThanOrEqual: "at least", cloudwatch.GreaterThan: "above", cloudwatch.LessThan: "below", cloudwatch.LessThanOrEqual: "at most",
 }
 
-// conditionText is, for example, "Sum of AWS/SQS NumberOfMessagesSent (QueueName=q) is above 5 for 2 of 3 periods of 5 minutes".
+// conditionText describes an alarm's condition in words, for example "Sum of AWS/SQS NumberOfMessagesSent (QueueName=q)
+// is above 5 for 2 of 3 periods of 5 minutes".
 func conditionText(c *cloudwatch.Config) string {
 	var watched string
-	var period int // all queries that have a period have the same
+	var period int // in seconds; the same for every query that has a period
 	for _, q := range c.Queries() {
 		if q.ReturnData {
 			watched = cmp.Or(q.Label, queryText(q))
@@ -33,7 +34,7 @@ func conditionText(c *cloudwatch.Config) string {
 	if utf8.RuneCountInString(watched) > maxWatchedText {
 		watched = fmt.Sprintf("%.*s…", maxWatchedText, watched)
 	}
-	window := plural(max(period/60, 1), "minute") // a shorter period is evaluated as a minute
+	window := plural(max(period/60, 1), "minute") // periods under a minute are evaluated as one minute
 	if n := c.EvaluationPeriods; c.DatapointsToAlarm != 0 && c.DatapointsToAlarm < n {
 		window = fmt.Sprintf("%d of %d periods of %s", c.DatapointsToAlarm, n, window)
 	} else if n > 1 {

@@ -9,13 +9,13 @@ import (
 	"holdfast.internal/internal/services/cloudwatch"
 )
 
-// auditAlarms logs what decides whether an alarm fires, and returns the alarms that a request names.
+// auditAlarms records the parameters that control when an alarm fires, and returns the alarms named in the request.
 func auditAlarms(r *awsapi.Request, p awsapi.Parameters, account string) (resources []audit.Resource) {
 	p.Texts("Statistic", "ComparisonOperator", "TreatMissingData")
 	p.Numbers("Period", "EvaluationPeriods", "DatapointsToAlarm")
 	in := inputOf(r)
 	if in.Has("Threshold") {
-		p.Set("threshold", strconv.FormatFloat(in.Float("Threshold"), 'g', -1, 64)) // JSON has no NaN
+		p.Set("threshold", strconv.FormatFloat(in.Float("Threshold"), 'g', -1, 64)) // logged as a string because JSON cannot represent NaN
 	}
 	if in.Has("ActionsEnabled") {
 		p.Set("actionsEnabled", in.Bool("ActionsEnabled", true))

@@ -13,8 +13,8 @@ import (
 
 const (
 	maxAlarmNames = 100
-	maxReason     = 1023 // characters
-	maxReasonData = 4000 // characters
+	maxReason     = 1023 // in characters
+	maxReasonData = 4000 // in characters
 )
 
 func readAlarmNames(in awsshape.Input) []string {
@@ -25,7 +25,7 @@ func readStateValue(in awsshape.Input) cloudwatch.StateValue {
 	return cloudwatch.StateValue(in.Enum("StateValue", string(cloudwatch.StateInsufficientData), string(cloudwatch.StateAlarm), string(cloudwatch.StateOK)))
 }
 
-// changeAlarms sends the command for the alarms that the request names. As in AWS, unknown names are no error.
+// changeAlarms proposes a command for the alarms named in the request. As in AWS, unknown names are ignored.
 func changeAlarms(r *awsapi.Request, command func(names []string) raftfsm.Command) error {
 	in := inputOf(r)
 	in.Require("AlarmNames")
@@ -51,8 +51,8 @@ func setActionsEnabled(enabled bool) func(*awsapi.Request) error {
 	}
 }
 
-// setAlarmState writes the notification for the revision that it has read, and starts the request
-// over if the alarm changes before the command is applied.
+// setAlarmState reads the alarm and builds the notification for that revision. If the alarm changes before the command
+// is applied, the request is retried from the start.
 func setAlarmState(r *awsapi.Request) error {
 	in := inputOf(r)
 	in.Require("AlarmName", "StateValue", "StateReason")

@@ -22,7 +22,7 @@ func readMaxRecords(in awsshape.Input) int {
 	return cmp.Or(in.Positive("MaxRecords", maxRecords), defaultRecords)
 }
 
-// readPageToken returns the position after which a page begins, which is empty for the first.
+// readPageToken decodes NextToken into the position after which the page begins, or "" for the first page.
 func readPageToken(in awsshape.Input, scope string) (after string, ok bool) {
 	if token := in.Text("NextToken", 0, awsshape.Unlimited); token != "" {
 		return awsapi.ReadPageToken(token, scope)
@@ -30,7 +30,7 @@ func readPageToken(in awsshape.Input, scope string) (after string, ok bool) {
 	return "", true
 }
 
-// wantsMetricAlarms reads AlarmTypes. No alarm of another type exists.
+// wantsMetricAlarms reports whether the AlarmTypes filter allows metric alarms, the only type that Holdfast has.
 func wantsMetricAlarms(in awsshape.Input) bool {
 	types := in.Enums("AlarmTypes", awsshape.Unlimited, "CompositeAlarm", metricAlarmType, "LogAlarm")
 	return len(types) == 0 || slices.Contains(types, metricAlarmType)
@@ -67,7 +67,7 @@ func describeAlarms(r *awsapi.Request) (err error) {
 	return nil
 }
 
-// describeAlarmsForMetric reads all pages, because its response has no token.
+// describeAlarmsForMetric collects all pages of alarms, because this operation's response is not paginated.
 func describeAlarmsForMetric(r *awsapi.Request) error {
 	in := inputOf(r)
 	in.Unsupported("ExtendedStatistic")
@@ -93,7 +93,7 @@ func describeAlarmsForMetric(r *awsapi.Request) error {
 	return nil
 }
 
-// writeAlarms omits the optional members that were not sent, or Terraform would see a difference.
+// writeAlarms omits optional members that the client did not set, because Terraform would report them as drift.
 func writeAlarms(r *awsapi.Request, alarms []cloudwatch.Alarm) {
 	out := awsshape.Write(r)
 	awsshape.WriteList(out, "MetricAlarms", alarms, func(a cloudwatch.Alarm) {

@@ -55,7 +55,7 @@ func describeAlarmHistory(r *awsapi.Request) error {
 	return nil
 }
 
-// readDate returns 0 only for an absent member.
+// readDate reads a timestamp member. It returns 0 only if the member is absent.
 func readDate(in awsshape.Input, member string) clustertime.Time {
 	if !in.Has(member) {
 		return 0
@@ -63,7 +63,7 @@ func readDate(in awsshape.Input, member string) clustertime.Time {
 	return clustertime.Time(max(1, in.Time(member).UnixMilli()))
 }
 
-// historyData is the document in HistoryData. Unlike AWS's, it has no copy of the configuration or the notification.
+// historyData is the JSON in HistoryData. Unlike in AWS, it omits the alarm's configuration and the notification.
 type historyData struct {
 	Version string `json:"version,omitempty"`
 	Type    string `json:"type,omitempty"`
@@ -87,12 +87,12 @@ func historyStateOf(s cloudwatch.Status) *historyState {
 	return &historyState{s.Value, s.Reason, json.RawMessage(s.ReasonData)}
 }
 
-// String returns the JSON text, in which the "->" of a reason stays readable.
+// String returns the JSON text without HTML escaping, so that the "->" in a state reason stays readable.
 func (d historyData) String() string {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(d) // only reason data could fail, and it is validated before it is stored
+	_ = encoder.Encode(d) // only ReasonData could fail to encode, and it was validated before being stored
 	return strings.TrimSuffix(text.String(), "\n")
 }
 

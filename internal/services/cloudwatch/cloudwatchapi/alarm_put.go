@@ -17,21 +17,21 @@ import (
 	"holdfast.internal/sns"
 )
 
-// The longest texts, in characters.
+// Maximum lengths, in characters.
 const (
 	maxAlarmName   = 255
 	maxDescription = 1024
 	maxARN         = 1024
 )
 
-// An evaluation window must fit into the metric history, which has minutes for 3 hours and
-// five-minute periods for a day. These are in seconds.
+// An evaluation window must fit into the metric history, which keeps one-minute periods for 3 hours and five-minute
+// periods for a day. All values are in seconds.
 const (
 	finePeriod, maxFineWindow     = 60, 3 * 60 * 60
 	coarsePeriod, maxCoarseWindow = 5 * 60, 24 * 60 * 60
 )
 
-// singleMetricMembers are the alternative to the member Metrics.
+// singleMetricMembers are the request members that define a single-metric alarm, as an alternative to Metrics.
 var singleMetricMembers = []string{"Namespace", "MetricName", "Dimensions", "Statistic", "Period", "Unit"}
 
 var (
@@ -60,7 +60,7 @@ func putMetricAlarm(r *awsapi.Request) error {
 	return err
 }
 
-// readAlarm makes all checks that depend on neither the caller nor the cluster. It sets no account.
+// readAlarm parses a PutMetricAlarm request, with all checks that need no caller or cluster. It leaves Account empty.
 func readAlarm(in awsshape.Input) (cloudwatch.PutAlarm, error) {
 	in.Unsupported("ExtendedStatistic", "EvaluateLowSampleCountPercentile", "ThresholdMetricId", "EvaluationCriteria",
 		"EvaluationInterval", "EvaluationWindow", "WarmUpConfiguration", "ActionConfiguration")
@@ -93,13 +93,13 @@ func readConfig(in awsshape.Input) cloudwatch.Config {
 	return c
 }
 
-// readActions returns a configuration that has only the lists of actions.
+// readActions returns a Config in which only the action lists are set.
 func readActions(in awsshape.Input) cloudwatch.Config {
 	read := func(member string) []string { return in.Texts(member, cloudwatch.MaxActions, 1, maxARN) }
 	return cloudwatch.Config{OKActions: read("OKActions"), AlarmActions: read("AlarmActions"), InsufficientDataActions: read("InsufficientDataActions")}
 }
 
-// readStat reads singleMetricMembers.
+// readStat reads the request members listed in singleMetricMembers.
 func readStat(in awsshape.Input) metricdata.MetricStat {
 	return metricdata.MetricStat{
 		Metric: readMetric(in), Period: in.Positive("Period", math.MaxInt32),
@@ -157,7 +157,7 @@ func checkActions(c *cloudwatch.Config) error {
 	return nil
 }
 
-// topicsOf returns the topics of valid actions, which must be the caller's. As in AWS, they need not exist yet.
+// topicsOf returns the topics of validated actions. They must belong to the caller but, as in AWS, need not exist yet.
 func topicsOf(r *awsapi.Request, c *cloudwatch.Config) (topics []sns.TopicKey, _ error) {
 	for _, action := range c.AllActions() {
 		a, _ := arns.Parse(action)

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// The rules use the readers of their actions and ignore violations, with which the action then fails.
+// These authorization rules parse requests as the handlers do, but leave validation errors to the handlers.
 
 // authorizeAlarms authorizes an action on each of the caller's alarms with the given names.
 func authorizeAlarms(r *awsapi.Request, action string, names ...string) error {
@@ -53,8 +53,8 @@ func mayDescribeHistory(r *awsapi.Request, action string) error {
 	return onAlarm(r, action)
 }
 
-// mayPutAlarm also requires permission to publish to the alarm's topics, because its notifications
-// are not authorized when they are sent.
+// mayPutAlarm authorizes PutMetricAlarm. It also requires permission to publish to the alarm's topics, because the
+// caller's permissions are not checked when notifications are sent.
 func mayPutAlarm(r *awsapi.Request, action string) error {
 	in := inputOf(r)
 	tags, actions := in.Tags(), readActions(in)

@@ -13,7 +13,7 @@ import (
 
 var errNoSuchResource = errResourceNotFoundException.With("The alarm does not exist.")
 
-// readTaggedKey returns the alarm of the caller's account that ResourceARN names.
+// readTaggedKey returns the key of the alarm named by ResourceARN, which must be in the caller's account.
 func readTaggedKey(r *awsapi.Request, in awsshape.Input) (cloudwatch.Key, error) {
 	in.Require("ResourceARN")
 	a, isARN := arns.Parse(in.Text("ResourceARN", 1, maxARN))

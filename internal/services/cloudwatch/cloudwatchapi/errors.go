@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/internal/httpapi/awsapi"
 )
 
-// modelTypes begins the types of the errors that only CloudWatch has.
+// modelTypes is the type name prefix of errors that are specific to CloudWatch.
 const modelTypes = "com.amazonaws.cloudwatch.v2010_08_01#"
 
 var (
@@ -22,7 +22,7 @@ var (
 	errResourceNotFoundException = awsapi.Error{Code: "ResourceNotFoundException", Type: modelTypes + "ResourceNotFoundException", Status: http.StatusNotFound}
 )
 
-// appendError follows AWS, where ResourceNotFound is a 404 only for clients that use or emulate the Query protocol.
+// appendError encodes e. As in AWS, ResourceNotFound is a 404 only for clients that use or emulate the Query protocol.
 func appendError(r *awsapi.Request, buf []byte, e awsapi.Error) []byte {
 	if e.Code == errNotFound.Code && !r.IsQuery() && string(r.HTTP.Request.Header.Peek("x-amzn-query-mode")) != "true" {
 		r.HTTP.Response.SetStatusCode(http.StatusBadRequest)

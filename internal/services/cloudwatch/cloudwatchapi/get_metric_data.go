@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/internal/services/cloudwatch/metricquery"
 )
 
-// maxDatapoints is the default and the greatest number of data points in a response.
+// maxDatapoints is both the default and the maximum number of data points in a response.
 const maxDatapoints = 100_800
 
 var timezonePattern = regexp.MustCompile(`^[+-]\d{4}$`)
@@ -27,7 +27,7 @@ func getMetricData(r *awsapi.Request) error {
 		limit:     min(cmp.Or(in.Positive("MaxDatapoints", awsshape.Unlimited), maxDatapoints), maxDatapoints),
 	}
 	token := in.Text("NextToken", 0, awsshape.Unlimited)
-	// The time zone affects only the label variables that show times, and those are rejected.
+	// The time zone is validated but unused: it only affects time variables in labels, which Holdfast rejects.
 	options, _ := in.Structure("LabelOptions")
 	if zone := options.Text("Timezone", 0, awsshape.Unlimited); zone != "" && !timezonePattern.MatchString(zone) {
 		options.Violate("Timezone", zone, "satisfy regular expression pattern: "+timezonePattern.String())
@@ -64,7 +64,7 @@ func getMetricData(r *awsapi.Request) error {
 	return nil
 }
 
-// responseSize estimates the bytes that it takes to select and to encode the data points of a page.
+// responseSize estimates the memory, in bytes, needed to select and encode the data points of a page.
 func responseSize(results []metricquery.Result, limit int) int {
 	const perPoint, perWrittenPoint = 8, 100
 	points := 0

@@ -11,7 +11,7 @@ import (
 
 const (
 	metricsPerPage = 500
-	recentMinutes  = 180 // PT3H
+	recentMinutes  = 180 // RecentlyActive=PT3H means 3 hours
 )
 
 func listMetrics(r *awsapi.Request) error {
@@ -24,7 +24,7 @@ func listMetrics(r *awsapi.Request) error {
 	if in.Enum("RecentlyActive", "PT3H") != "" {
 		filter.ActiveSince = currentMinute(r) - recentMinutes
 	}
-	// No account has linked accounts, so including them adds only the list of owners.
+	// Holdfast has no linked accounts, so IncludeLinkedAccounts only adds OwningAccounts to the response.
 	withOwners, owner := in.Bool("IncludeLinkedAccounts", false), in.Text("OwningAccount", 1, 255)
 	token := in.Text("NextToken", 0, awsshape.Unlimited)
 	if err := in.Err(); err != nil {

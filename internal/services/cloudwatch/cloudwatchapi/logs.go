@@ -5,8 +5,8 @@ import (
 	"holdfast.internal/internal/httpapi/awsshape"
 )
 
-// Logs returns the one operation of CloudWatch Logs that the health check of Grafana's CloudWatch
-// data source needs. There are no log groups.
+// Logs returns a stub CloudWatch Logs API for the health check of Grafana's CloudWatch data source. Its only operation,
+// DescribeLogGroups, returns an empty list.
 func Logs() *awsapi.Service {
 	return &awsapi.Service{
 		Name: "logs", TargetPrefix: "Logs_20140328.", JSON11: true,

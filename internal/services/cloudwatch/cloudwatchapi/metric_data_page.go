@@ -10,22 +10,21 @@ import (
 	"holdfast.internal/internal/services/cloudwatch/metricquery"
 )
 
-// dataPage is one page of GetMetricData. The data points of all results are ordered by time and then
-// by result, so a token stays valid while minutes are added and expire, and when EndTime moves, as
-// Grafana's does.
+// dataPage is one page of a GetMetricData response. Data points are ordered by time and then by result. A page token
+// therefore stays valid as minutes are added or expire, and when EndTime changes between requests, as with Grafana.
 type dataPage struct {
 	ascending bool
 	limit     int
-	first     int64 // the position of the first data point; firstPage if there is no token
+	first     int64 // position of the page's first data point, or firstPage if the request has no token
 }
 
 const firstPage = math.MinInt64
 
-// resultPart is what a page has of a result.
+// resultPart is the portion of a result that falls on one page.
 type resultPart struct {
 	*metricquery.Result
-	points []int // indexes of Points, in the order of the scan
-	more   bool  // it continues on a later page
+	points []int // indexes into Points, in ScanBy order
+	more   bool  // the result continues on a later page
 }
 
 func (p *dataPage) scope() string { return "GetMetricData " + strconv.FormatBool(p.ascending) }
@@ -44,7 +43,7 @@ func (p *dataPage) resume(token string) bool {
 
 // scan yields the index and the position of each data point of results[n] that is not on an earlier page.
 func (p *dataPage) scan(results []metricquery.Result, n int) iter.Seq2[int, int64] {
-	const maxResults = 1 << 20 // more than fit into the memory limit of a request
+	const maxResults = 1 << 20 // exceeds the number of results that fit in a request's memory limit
 	points, direction := slices.Backward(results[n].Points), int64(-1)
 	if p.ascending {
 		points, direction = slices.All(results[n].Points), 1
@@ -59,8 +58,8 @@ func (p *dataPage) scan(results []metricquery.Result, n int) iter.Seq2[int, int6
 	}
 }
 
-// cut returns the contents of the page, and the token of the next one, if any. The first page has
-// all results, and later ones have those that were not complete.
+// cut returns the contents of the page and the next page's token, if any. The first page lists every result; later
+// pages list only the results that have data points on them.
 func (p *dataPage) cut(results []metricquery.Result) (parts []resultPart, token string) {
 	var positions []int64
 	for n := range results {

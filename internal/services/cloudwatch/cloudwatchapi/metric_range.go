@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// closeDelay is how long after its end a minute normally is in the store, at the latest.
+// closeDelay is the longest time that a minute normally takes to appear in the metric store after it ends.
 const closeDelay = 2 * time.Second
 
 func minuteOf(r *awsapi.Request, t time.Time) metricstore.Minute {
@@ -26,9 +26,9 @@ func currentMinute(r *awsapi.Request) metricstore.Minute {
 	return metricstore.MinuteOf(r.State.Now(), r.Settings.Minute)
 }
 
-// awaitRange returns the minutes that overlap the time from start to end, once the store has what
-// it should have of them: all acknowledged PutMetricData calls, and a minute that has just ended.
-// An autoscaler that asks for the last full minute takes an empty response for an idle queue.
+// awaitRange returns the minutes that overlap the interval from start to end. It first waits until the store has all
+// acknowledged PutMetricData calls and the minute that just ended. Otherwise an autoscaler that asks for the last full
+// minute would mistake an empty response for an idle queue.
 func awaitRange(r *awsapi.Request, start, end time.Time) (metricquery.Range, error) {
 	if err := r.State.Sync(r.Context()); err != nil {
 		return metricquery.Range{}, err
@@ -42,7 +42,6 @@ func awaitRange(r *awsapi.Request, start, end time.Time) (metricquery.Range, err
 	return minutes, nil
 }
 
-// awaitClosed waits until the store has closed minute m, or ctx ends.
 func awaitClosed(ctx context.Context, store *metricstore.Store, m metricstore.Minute) {
 	for {
 		if last, ok := store.Last(); ok && last >= m || !ctxtime.Sleep(ctx, 20*time.Millisecond) {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/internal/services/cloudwatch/metricquery"
 )
 
-// units is the enum StandardUnit.
+// units lists the values of CloudWatch's StandardUnit enum.
 var units = []string{
 	"Seconds", "Microseconds", "Milliseconds", "Bytes", "Kilobytes", "Megabytes", "Gigabytes", "Terabytes",
 	"Bits", "Kilobits", "Megabits", "Gigabits", "Terabits", "Percent", "Count",
@@ -49,7 +49,7 @@ func writeMetric(out awsshape.Output, m metricdata.Metric) {
 	writeDimensions(out, m.Dimensions)
 }
 
-// readQueries reads a list of MetricDataQuery. Package metricquery checks what they mean.
+// readQueries reads a list of MetricDataQuery structures. Package metricquery does the semantic validation.
 func readQueries(in awsshape.Input, member string) []metricdata.Query {
 	var queries []metricdata.Query
 	for _, q := range in.Structures(member, metricquery.MaxQueries) {
@@ -114,7 +114,7 @@ func checkAccounts(r *awsapi.Request, queries []metricdata.Query) error {
 	return nil
 }
 
-// queryError turns a rejection of package metricquery into a response. It returns other errors unchanged.
+// queryError converts a metricquery.Error to an API validation error. It returns other errors unchanged.
 func queryError(err error) error {
 	if rejection, ok := errors.AsType[*metricquery.Error](err); ok {
 		return errValidation.With(rejection.Message)

@@ -29,7 +29,7 @@ const (
 func putMetricData(r *awsapi.Request) error {
 	in := inputOf(r)
 	in.Unsupported("EntityMetricData")
-	in.Bool("StrictEntityValidation", false) // it concerns only entities
+	in.Bool("StrictEntityValidation", false) // ignored, because it applies only to EntityMetricData
 	namespace := in.Text("Namespace", 1, 255)
 	var data []datum
 	for _, item := range in.Structures("MetricData", maxData) {
@@ -53,7 +53,7 @@ func putMetricData(r *awsapi.Request) error {
 		if err := cmp.Or(d.checkMetric(put.Account), d.checkOptions(now), d.checkValues()); err != nil {
 			return err
 		}
-		if s := d.summary(); s.Count > 0 && (s.At == 0 || now.Sub(s.At) < put.Retention) { // else it would use up a series for nothing
+		if s := d.summary(); s.Count > 0 && (s.At == 0 || now.Sub(s.At) < put.Retention) { // empty or expired data would waste a slot in the series limit
 			put.Data = append(put.Data, s)
 		}
 	}
@@ -64,7 +64,7 @@ func putMetricData(r *awsapi.Request) error {
 	return err
 }
 
-// datum is a MetricDatum as it was sent.
+// datum is a MetricDatum as the client sent it.
 type datum struct {
 	in         awsshape.Input
 	metric     metricdata.Metric
@@ -74,7 +74,7 @@ type datum struct {
 
 	value          float64
 	values, counts []float64
-	statistics     metricdata.Datum // only Count, Sum, Min and Max
+	statistics     metricdata.Datum // StatisticValues; only Count, Sum, Min and Max are set
 }
 
 func readDatum(in awsshape.Input, namespace string) datum {
@@ -185,7 +185,7 @@ func (d datum) checkNumbers(member string, lowest float64, numbers ...float64) e
 	return nil
 }
 
-// summary adds up the values. AWS accepts Values together with StatisticValues.
+// summary merges the datum's values into one statistic set. AWS accepts Values together with StatisticValues.
 func (d datum) summary() metricdata.Datum {
 	s, values := d.statistics, d.values
 	s.Metric, s.Unit = d.metric.Sorted(), d.unit
@@ -210,7 +210,7 @@ func (d datum) summary() metricdata.Datum {
 	return s
 }
 
-// conditionKey supplies cloudwatch:namespace, with which policies limit what a caller may put.
+// conditionKey returns the value of cloudwatch:namespace, the condition key that policies use to limit PutMetricData.
 func conditionKey(r *awsapi.Request, key string) (value string) {
 	if key == "cloudwatch:namespace" && r.Action.Name == "PutMetricData" {
 		value, _ = r.In.Text("Namespace")

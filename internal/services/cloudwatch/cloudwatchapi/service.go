@@ -13,7 +13,7 @@ import (
 // shapeName names the service in X-Amz-Target and in the paths of the CBOR protocol.
 const shapeName = "GraniteServiceVersion20100801"
 
-// Service returns the API.
+// Service returns the CloudWatch API.
 func Service() *awsapi.Service {
 	byName := awsapi.Actions("cloudwatch", slices.Concat(actions, unsupportedActions()))
 	return &awsapi.Service{
@@ -28,7 +28,6 @@ func Service() *awsapi.Service {
 
 func inputOf(r *awsapi.Request) awsshape.Input { return awsshape.Read(r.In, errValidation) }
 
-// actions are the supported operations.
 var actions = []awsapi.Action{
 	{Name: "GetMetricData", Rule: awsapi.OnAccount, Run: getMetricData, Output: true},
 	{Name: "GetMetricStatistics", Rule: awsapi.OnAccount, Run: getMetricStatistics, Output: true},
@@ -48,7 +47,7 @@ var actions = []awsapi.Action{
 	{Name: "UntagResource", Rule: mayUntag, Run: untagResource, Output: true},
 }
 
-// auditResources logs the parameters that say what a request is about, and whom an alarm notifies.
+// auditResources records the parameters that identify a request's resources and the topics that an alarm notifies.
 func auditResources(r *awsapi.Request, p awsapi.Parameters, account string) []audit.Resource {
 	p.Texts("AlarmName", "StateValue", "Namespace", "MetricName", "ResourceARN")
 	p.List("alarmNames", awsshape.ListOf("AlarmNames"))

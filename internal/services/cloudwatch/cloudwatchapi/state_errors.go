@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/internal/services/cloudwatch"
 )
 
-// stateErrors has the responses to the errors of the state machine. Any other is an internal error.
+// stateErrors maps state machine error codes to API errors. An unlisted code is reported as an internal error.
 var stateErrors = map[string]*awsapi.Error{
 	cloudwatch.NotFound:      errNotFound.With(""),
 	cloudwatch.TooManyAlarms: errLimitExceeded.With(fmt.Sprintf("The cluster has reached its limit of %d alarms.", cloudwatch.MaxAlarms)),

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/internal/httpapi/awsapi"
 )
 
-// unsupportedOperations are the other operations of CloudWatch's API model.
+// unsupportedOperations lists the operations in CloudWatch's API model that Holdfast does not implement.
 var unsupportedOperations = []string{
 	"AssociateDatasetKmsKey", "CreateResourceMetricsConfiguration", "DeleteAlarmMuteRule", "DeleteAnomalyDetector",
 	"DeleteDashboards", "DeleteInsightRules", "DeleteMetricDataQueryDefinition", "DeleteMetricStream",

@@ -1,8 +1,8 @@
-// Package cloudwatchworker evaluates alarms on the leader, from that node's metric history.
+// Package cloudwatchworker evaluates alarms on the leader, using that node's metric history.
 //
-// The history is not replicated, and a new leader's may have gaps. So an alarm changes its state only
-// if no data in those gaps could lead to another (rule.go), and only for a later window than that of
-// its last transition, whichever leader made it. The evaluator proposes nothing but transitions.
+// The history is not replicated, so a new leader's history may have gaps. An alarm therefore changes state only if no
+// data in those gaps could lead to a different state (see rule.go), and only for a window later than that of its last
+// transition, whichever leader made it. The evaluator proposes only transitions.
 package cloudwatchworker
 
 import (
@@ -35,17 +35,17 @@ type Evaluator struct {
 // Stats describes an Evaluator's work since its node started.
 type Stats struct {
 	Evaluations uint64
-	Transitions uint64 // that were applied
+	Transitions uint64 // transitions that were applied
 	Failures    uint64 // failed proposals, and evaluations of invalid alarms
-	// Undecided is the number of alarms that kept their state at the last minute because of gaps in
-	// this node's history. It is 0 on a follower.
+	// Undecided is the number of alarms that kept their state in the latest evaluation because of gaps in this node's
+	// metric history. It is 0 on a follower.
 	Undecided int
 }
 
-// New is a worker.Factory.
+// New returns an Evaluator. It is a worker.Factory.
 func New(node worker.Node) worker.Worker { return &Evaluator{node: node} }
 
-// Pins returns the metrics that alarms name. Every node keeps their history, since it may become leader.
+// Pins returns the metrics that alarms watch. Every node retains their history, since any node may become leader.
 func Pins(node metricrecorder.Node) (pins []metricstore.Metric) {
 	for _, a := range readAlarms(node.Machine) {
 		for _, q := range a.Queries() {
@@ -75,8 +75,8 @@ func (e *Evaluator) updateStats(update func(*Stats)) {
 	update(&e.stats)
 }
 
-// Serve implements worker.Worker. It starts with the minute that ended last, which the previous
-// leader may not have evaluated. An older minute would be out of date.
+// Serve implements worker.Worker. It starts with the most recently completed minute, which the previous leader may not
+// have evaluated. Older minutes are out of date and are skipped.
 func (e *Evaluator) Serve(ctx context.Context) {
 	defer e.updateStats(func(s *Stats) { s.Undecided = 0 })
 	last := metricstore.MinuteOf(e.node.Now(), e.node.Machine.Settings().Minute) - 2
@@ -90,12 +90,12 @@ func (e *Evaluator) Serve(ctx context.Context) {
 	}
 }
 
-// evaluateMinute returns when all transitions of a minute are applied, or a later minute has closed.
+// evaluateMinute evaluates all alarms, and retries until their transitions are applied or a later minute has closed.
 func (e *Evaluator) evaluateMinute(ctx context.Context, minute metricstore.Minute) {
 	transitions, undecided := e.evaluate(readAlarms(e.node.Machine), minute)
 	e.updateStats(func(s *Stats) { s.Undecided = undecided })
 	for !e.propose(ctx, transitions) && e.awaitRetry(ctx, minute) {
-		// An alarm may have changed, and a failed proposal may have been applied after all.
+		// Evaluate again: an alarm may have changed, or a proposal that reported failure may have been applied.
 		proposed := map[cloudwatch.Key]bool{}
 		for _, t := range transitions {
 			proposed[t.Key] = true
@@ -119,7 +119,7 @@ func (e *Evaluator) evaluate(alarms []*cloudwatch.Alarm, minute metricstore.Minu
 	for _, a := range alarms {
 		e.updateStats(func(s *Stats) { s.Evaluations++ })
 		w, err := readWindow(e.node.Metrics, a, minute, settings.Minute)
-		if err != nil { // the API has checked it, but possibly that of another release
+		if err != nil { // the alarm passed API validation, but possibly in a different release
 			e.updateStats(func(s *Stats) { s.Failures++ })
 			e.node.Logger.Error("alarm is not evaluated: invalid metrics", "account", a.Account, "alarm", a.Name, "err", err)
 			continue
@@ -143,7 +143,7 @@ func (e *Evaluator) evaluate(alarms []*cloudwatch.Alarm, minute metricstore.Minu
 	return transitions, undecided
 }
 
-// propose reports whether all transitions were applied.
+// propose submits the transitions to Raft in batches, and reports whether all of them were applied.
 func (e *Evaluator) propose(ctx context.Context, transitions []cloudwatch.Transition) bool {
 	applied := 0
 	for batch := range cloudwatch.Batches(transitions) {

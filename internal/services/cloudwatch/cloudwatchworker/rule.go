@@ -7,19 +7,19 @@ import (
 	"holdfast.internal/internal/services/cloudwatch"
 )
 
-// mark is what a node knows about one period of an alarm's metric.
+// mark classifies one period of an alarm's metric against the threshold, as far as this node knows.
 type mark uint8
 
 const (
 	missing mark = iota
 	notBreaching
 	breaching
-	unknown // any of the others: this node's history has a gap
+	unknown // this node's history has a gap, so the period could have any of the other marks
 )
 
-// rule is the part of an alarm's configuration that turns periods into a state.
+// rule is the part of an alarm's configuration that derives the alarm's state from the marks of its periods.
 type rule struct {
-	n, m         int // ALARM if m of n datapoints breach
+	n, m         int // the state is ALARM if m of n datapoints breach the threshold
 	treatMissing cloudwatch.MissingData
 }
 
@@ -27,18 +27,18 @@ func ruleOf(c *cloudwatch.Config) rule {
 	return rule{n: c.EvaluationPeriods, m: cmp.Or(c.DatapointsToAlarm, c.EvaluationPeriods), treatMissing: c.TreatMissingData}
 }
 
-// decision is the result of a rule.
+// decision is the result of applying a rule.
 type decision struct {
-	state  cloudwatch.StateValue // empty: keep the current one
-	used   int                   // how many periods it is based on
+	state  cloudwatch.StateValue // new state, or empty to keep the current state
+	used   int                   // number of periods that the decision is based on
 	filled int                   // how many missing datapoints were treated as breaching or not breaching
 }
 
-// decide evaluates the periods of the evaluation range, newest first. It reports false if unknown
-// periods could change the result.
+// decide applies the rule to the periods of the evaluation range, which are ordered newest first. It reports false if
+// unknown periods could change the result.
 //
-// Trying two extremes is enough: a missing period never favors ALARM more than a breaching one, nor
-// OK more than one that does not breach.
+// It is enough to try the unknown periods as all breaching and as all not breaching: a missing period never favors
+// ALARM more than a breaching period, nor OK more than a period that does not breach.
 func (r rule) decide(periods []mark) (_ decision, certain bool) {
 	if !slices.Contains(periods, unknown) {
 		return r.apply(periods, unknown), true
@@ -52,10 +52,10 @@ func (r rule) decide(periods []mark) (_ decision, certain bool) {
 	return decision{}, false
 }
 
-// apply is CloudWatch's evaluation, with each unknown period taken as assumed. It uses the newest n
-// datapoints, and the treatment of missing data only if the range has fewer.
+// apply runs CloudWatch's evaluation algorithm, substituting assumed for each unknown period. It uses the newest n
+// datapoints, and applies TreatMissingData only if the range has fewer than n.
 func (r rule) apply(periods []mark, assumed mark) decision {
-	var present, breaches, oldest int // oldest is the age of the oldest datapoint used, from 1
+	var present, breaches, oldest int // oldest is the 1-based position in periods of the oldest datapoint used
 	for i, p := range periods {
 		if p == unknown {
 			p = assumed
@@ -81,7 +81,7 @@ func (r rule) apply(periods []mark, assumed mark) decision {
 	case r.treatMissing == cloudwatch.TreatAsIgnore:
 	case present == 0:
 		d.state = cloudwatch.StateInsufficientData
-	case oldest >= r.m: // too few datapoints, but the metric has done nothing but breach for m periods
+	case oldest >= r.m: // too few datapoints, but all breach and the oldest is at least m periods old
 		d.state = cloudwatch.StateAlarm
 	}
 	return d

@@ -12,16 +12,16 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// maxFineWindow is the longest window, in minutes, that moves on every minute.
+// maxFineWindow is the longest window, in minutes, that advances every minute. Longer windows advance every five.
 const maxFineWindow = 3 * 60
 
-// window is the evaluation range of an alarm: its evaluation periods, and a few before them whose
-// datapoints stand in for missing ones.
+// window is the evaluation range of an alarm: its evaluation periods, plus a few earlier periods whose datapoints are
+// used when recent datapoints are missing.
 type window struct {
 	end    clustertime.Time
 	period time.Duration
 	points []metricquery.Point // newest first
-	marks  []mark              // of points
+	marks  []mark              // marks[i] classifies points[i]
 }
 
 // readWindow reads an alarm's evaluation range as of a closed minute.
@@ -40,8 +40,8 @@ func readWindow(store *metricstore.Store, a *cloudwatch.Alarm, last metricstore.
 	return w, nil
 }
 
-// evaluationRange returns the end and the length of the range for n periods of some minutes each. It
-// omits the extra periods that no node retains, since they would be unknown forever.
+// evaluationRange returns the end of the evaluation range and its length in periods, for an alarm with n periods of the
+// given minutes. It omits extra periods that are beyond the retention limit, since they would always be unknown.
 func evaluationRange(last metricstore.Minute, minutes, n int) (end metricstore.Minute, periods int) {
 	end, periods = last+1, n+2
 	if minutes == 1 {
@@ -54,9 +54,9 @@ func evaluationRange(last metricstore.Minute, minutes, n int) (end metricstore.M
 	return end, max(n, min(periods, retained/minutes))
 }
 
-// classify compares a period with the threshold. Its known minutes can settle that despite a gap,
-// such as when their maximum is already too high. Otherwise one restart would silence an alarm for a
-// whole period, which can be a day.
+// classify compares a period with the threshold. Even if the period has a gap, its known minutes may decide the result,
+// for example when their maximum is already too high. Without this, one restart would silence an alarm for a whole
+// period, which can be a day.
 func classify(c *cloudwatch.Config, p metricquery.Point) mark {
 	if p.State == metricquery.Missing {
 		return missing
@@ -71,15 +71,15 @@ func classify(c *cloudwatch.Config, p metricquery.Point) mark {
 	return unknown
 }
 
-// extreme returns the infinity towards which further samples move an alarm's statistic. It reports
-// false if they can move it either way.
+// extreme returns +Inf if more samples can only raise the alarm's statistic, and -Inf if they can only lower it. It
+// reports false if they can move it either way.
 func extreme(c *cloudwatch.Config) (float64, bool) {
 	switch c.Stat.Stat {
 	case "Maximum", "SampleCount":
 		return math.Inf(1), true
 	case "Minimum":
 		return math.Inf(-1), true
-	case "Sum": // only a custom metric has negative samples
+	case "Sum": // only custom metrics can have negative samples
 		return math.Inf(1), cloudwatch.IsReserved(c.Stat.Metric.Namespace)
 	}
 	return 0, false
@@ -96,7 +96,6 @@ func compare(c *cloudwatch.Config, value float64) mark {
 	return notBreaching
 }
 
-// evidence returns the datapoints on which a decision is based.
 func (w *window) evidence(d decision, now clustertime.Time) alarmtext.Evaluation {
 	e := alarmtext.Evaluation{State: d.state, At: now, Filled: d.filled}
 	start := w.end

@@ -2,8 +2,8 @@ package metricquery
 
 import "holdfast.internal/internal/cluster/metricstore"
 
-// aggregate makes AVG, MAX, MIN or SUM. It reduces a time series to a scalar, and an array to a
-// time series.
+// aggregate returns the implementation of AVG, MAX, MIN or SUM, which reduces a time series to a scalar and an array to
+// a time series.
 func aggregate(name, stat string) function {
 	return func(e *evaluation, g grid, args []value) (value, error) {
 		switch arg := args[0]; arg.kind {
@@ -16,7 +16,6 @@ func aggregate(name, stat string) function {
 	}
 }
 
-// summary accumulates points or samples.
 type summary struct {
 	metricstore.Stats
 	unknown bool
@@ -69,7 +68,7 @@ func (e *evaluation) overArray(g grid, all []series, stat string) (value, error)
 		return value{}, err
 	}
 	for i := range result.points {
-		// An empty array has no input that could tell a missing period from an unknown one.
+		// An empty array gives no way to distinguish missing periods from unknown periods, so assume unknown.
 		total := summary{unknown: len(all) == 0}
 		elements := 0.0
 		for j := range all {

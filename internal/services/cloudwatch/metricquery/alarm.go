@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/internal/pure/metricdata"
 )
 
-// Alarm is the compiled queries of an alarm. It is immutable.
+// Alarm holds the compiled queries of an alarm. It is immutable.
 type Alarm struct {
 	plan   *Plan
 	result *query
@@ -38,7 +38,7 @@ func CompileAlarm(queries []metricdata.Query) (*Alarm, error) {
 			return nil, q.wrap(unsupported(q.lookup + " in alarms. Name each metric in a MetricStat"))
 		}
 	}
-	// Neither types nor steps depend on the data, so a run without periods checks them.
+	// Result types and step counts do not depend on the data, so evaluating zero periods is enough to check them.
 	e := a.newEvaluation(nil, "")
 	for _, q := range p.queries {
 		if err := a.check(e, q); err != nil {
@@ -56,7 +56,7 @@ func (a *Alarm) check(e *evaluation, q *query) error {
 		return errorf("All metrics and expressions of an alarm must have the same period.")
 	}
 	for _, m := range q.metrics {
-		if len(slices.Collect(a.plan.metrics(m))) == 0 { // an aggregate of it would always be unknown
+		if len(slices.Collect(a.plan.metrics(m))) == 0 { // an aggregate over an empty array would always be unknown
 			return errorf("METRICS(%q) matches no metric.", m)
 		}
 	}
@@ -74,14 +74,13 @@ func (a *Alarm) newEvaluation(store *metricstore.Store, account string) *evaluat
 // Period returns the period of the alarm, in seconds.
 func (a *Alarm) Period() int { return a.result.period }
 
-// Evaluate returns the n periods before the minute end, oldest first. A period is unknown if one of
-// its minutes is. That includes a period that is older than [metricstore.FineMinutes] and does not
-// consist of whole blocks.
+// Evaluate returns the n periods that precede end, oldest first. A period is unknown if any of its minutes is unknown,
+// or if it is older than [metricstore.FineMinutes] and is not aligned to the store's five-minute blocks.
 func (a *Alarm) Evaluate(store *metricstore.Store, account string, end metricstore.Minute, n int) []Point {
 	period := minutesOf(a.Period())
 	g := grid{from: end - metricstore.Minute(n)*metricstore.Minute(period), end: end, period: period, n: n, now: end}
 	v, err := a.newEvaluation(store, account).query(a.result, g)
-	if err != nil { // n is far more than the store retains
+	if err != nil { // happens only if n is far more than the store retains
 		return slices.Repeat([]Point{{State: Unknown}}, n)
 	}
 	return v.series[0].points

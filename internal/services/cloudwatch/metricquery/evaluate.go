@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/internal/cluster/metricstore"
 )
 
-// kind is the type of a value. Combining values gives the greatest of their kinds.
+// kind is the type of a value. Combining values of different kinds yields the highest kind in the order below.
 type kind uint8
 
 const (
@@ -15,31 +15,31 @@ const (
 	arrayKind
 )
 
-// value is the result of a node. Values share their series and points, so neither is ever changed.
+// value is the result of evaluating a node. Values share their series and points, which must never be modified.
 type value struct {
 	kind   kind
-	series []series // exactly one unless it is an array; that of a scalar has one point
+	series []series // exactly one series unless kind is arrayKind; a scalar's series has one point
 	notes  Notes
 }
 
-// series has a point for each period of a grid.
+// series is a time series with one point for each period of a grid.
 type series struct {
 	points []Point
-	// removed is set by REMOVE_EMPTY. The series stays in its array, so that its unknown periods
-	// still reach whatever is computed from the array.
+	// removed is set by REMOVE_EMPTY. The series stays in its array, so that its unknown periods still propagate to
+	// anything computed from the array.
 	removed bool
 
 	label  string
-	metric metricstore.Metric // the one that it derives from; zero if there are several
+	metric metricstore.Metric // source metric, or zero if the series derives from several metrics
 	stat   string
 }
 
-// Sizes in bytes.
+// Memory estimates in bytes.
 const (
 	pointSize  = 24
 	seriesSize = 160
-	// A response needs resultSize for the markup and the messages of a result, and up to escapedSize
-	// for each byte of its label.
+	// In a response, each result needs resultSize bytes for its markup and messages, plus up to escapedSize bytes for
+	// each byte of its label.
 	resultSize  = 1536
 	escapedSize = len(`\u0001`)
 )
@@ -48,8 +48,7 @@ func scalar(p Point) value {
 	return value{kind: scalarKind, series: []series{{points: []Point{p}}}}
 }
 
-// at returns period i of element j. A scalar is the same in all periods, and only an array has
-// different elements.
+// at returns the point for period i of series j. A scalar ignores both indexes, and a single series ignores j.
 func (v *value) at(j, i int) Point {
 	switch v.kind {
 	case scalarKind:
@@ -60,12 +59,12 @@ func (v *value) at(j, i int) Point {
 	return v.series[j].points[i]
 }
 
-// Notes qualify a result. They cover all metrics of its query.
+// Notes are caveats about a result. They cover all metrics that the result's query reads.
 type Notes struct {
 	Incomplete  bool     // a value was computed from only some of the minutes that it covers
 	NotRetained bool     // the store had no space for some minutes of a metric
 	Truncated   bool     // a SEARCH found more metrics than it may return
-	Units       []string // of a metric that has data in several; the first was used
+	Units       []string // units of a metric that has data in several units; the first unit was used
 }
 
 func (n *Notes) add(other Notes) {
@@ -77,13 +76,13 @@ func (n *Notes) add(other Notes) {
 	}
 }
 
-// evaluation is one run of a plan. It has one grid for each length of period.
+// evaluation is one run of a plan. It uses one grid for each period length.
 type evaluation struct {
 	cost
 	plan            *Plan
 	store           *metricstore.Store
 	account, region string
-	forAlarm        bool // no labels, and an aggregate over time is unknown if any part of that time is
+	forAlarm        bool // skip labels, and make an aggregate over time unknown if any part of that time is unknown
 	done            map[queryAtPeriod]value
 }
 
@@ -120,7 +119,7 @@ func (e *evaluation) newSeries(g grid) (series, error) {
 	return series{points: make([]Point, g.n)}, nil
 }
 
-// clone copies series, but not their points.
+// clone copies the series, charging their memory to the evaluation. The copies share the original points.
 func (e *evaluation) clone(s []series) ([]series, error) {
 	if err := e.allocate(len(s) * seriesSize); err != nil {
 		return nil, err

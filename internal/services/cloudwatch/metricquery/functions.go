@@ -28,7 +28,7 @@ var (
 	or  = predicate(func(a, b float64) bool { return a != 0 || b != 0 })
 )
 
-// functions lacks FILL, METRICS and SEARCH, which have a syntax of their own.
+// functions lists the metric math functions, except FILL, METRICS and SEARCH, which have their own syntax.
 var functions = map[string]struct {
 	function         function
 	minArgs, maxArgs int
@@ -42,8 +42,8 @@ var functions = map[string]struct {
 	"REMOVE_EMPTY": {removeEmpty, 1, 1},
 }
 
-// pointwise applies f to the points of args in each period, and to each element if one of them is
-// an array. The result is unknown where any argument is, so f never sees an unknown point.
+// pointwise applies f to the points of args in each period, once per element if an argument is an array. The result is
+// unknown wherever an argument is unknown, so f never sees an unknown point.
 func (e *evaluation) pointwise(g grid, args []value, f func([]Point) Point) (value, error) {
 	widest, tied := args[0], false
 	for _, arg := range args[1:] {
@@ -87,8 +87,8 @@ func (e *evaluation) pointwise(g grid, args []value, f func([]Point) Point) (val
 func isUnknown(p Point) bool { return p.State == Unknown }
 func isPresent(p Point) bool { return p.State == Present }
 
-// arithmetic makes a binary operator. A missing operand counts as 0, but a scalar does not make a
-// data point out of a missing one.
+// arithmetic builds a binary operator. A missing operand counts as 0, except that combining a missing point with a
+// scalar yields a missing point.
 func arithmetic(op func(a, b float64) float64) function {
 	return func(e *evaluation, g grid, args []value) (value, error) {
 		scalars := args[0].kind == scalarKind && args[1].kind == scalarKind
@@ -111,7 +111,7 @@ func predicate(test func(a, b float64) bool) function {
 	})
 }
 
-// choose is IF.
+// choose implements the IF function.
 func choose(e *evaluation, g grid, args []value) (value, error) {
 	return e.pointwise(g, args, func(p []Point) Point {
 		switch {
@@ -124,7 +124,7 @@ func choose(e *evaluation, g grid, args []value) (value, error) {
 		case args[0].kind == scalarKind:
 			return p[1]
 		}
-		return present(p[1].Value) // 0 if it is missing
+		return present(p[1].Value) // a missing value becomes 0
 	})
 }
 
@@ -140,7 +140,7 @@ func fill(e *evaluation, g grid, args []value) (value, error) {
 	})
 }
 
-// fillRepeat is FILL with REPEAT. The missing periods after an unknown one are unknown.
+// fillRepeat implements FILL with REPEAT. Missing periods that follow an unknown period become unknown.
 func fillRepeat(e *evaluation, g grid, args []value) (value, error) {
 	if args[0].kind == scalarKind {
 		return value{}, needsSeries("FILL")

@@ -13,9 +13,9 @@ var (
 	labelDimension = regexp.MustCompile(`^\$\{PROP\('Dim\.(.+)'\)\}$`)
 )
 
-// labelInput is what a dynamic label can refer to.
+// labelInput holds the values that the variables in a dynamic label can refer to.
 type labelInput struct {
-	*series         // with its default label
+	*series         // the series being labeled, which still has its default label
 	account, region string
 	period          int // in seconds
 }
@@ -71,8 +71,8 @@ func parseLabelVariable(variable string) labelPart {
 	}
 }
 
-// setDefaultLabels names each query: an expression by its ID, and a metric by its name, followed by
-// its statistic and its period if the metrics of the request differ in these.
+// setDefaultLabels gives each query a default label. An expression gets its ID. A metric gets its name, followed by its
+// statistic and its period if these differ among the metrics of the request.
 func (p *Plan) setDefaultLabels() {
 	var first *metricdata.MetricStat
 	var stats, periods bool
@@ -97,8 +97,8 @@ func (p *Plan) setDefaultLabels() {
 	}
 }
 
-// label returns the series of v, the value of q, with the labels that q gives them. The elements of
-// an array already have labels, to which a static label is a prefix.
+// label returns a labeled copy of the series in v, which is the value of q. Array elements already have labels, so a
+// static label is prepended to them.
 func (e *evaluation) label(q *query, v value, g grid) ([]series, error) {
 	all, err := e.clone(v.series)
 	if err != nil {

@@ -5,28 +5,28 @@ import "fmt"
 // Limits of one GetMetricData request.
 const (
 	MaxQueries          = 500
-	MaxExpressionLength = 2048 // characters
-	maxNesting          = 32   // of parentheses, lists, calls and signs in an expression
+	MaxExpressionLength = 2048 // in characters
+	maxNesting          = 32   // nesting depth of parentheses, lists, calls and signs in an expression
 	maxTokens           = 20_000
-	maxLabelLength      = 1024 // bytes, before expansion
-	MaxSearchResults    = 500  // of one SEARCH
+	maxLabelLength      = 1024 // in bytes, before variables are expanded
+	MaxSearchResults    = 500  // metrics returned by one SEARCH
 
-	// maxSteps bounds the CPU time. A step lists, reads or computes on one time series, which has a
-	// few hundred periods at most.
+	// maxSteps bounds CPU time. One step is listing, reading or computing one time series, which has a few hundred
+	// periods at most.
 	maxSteps = 50_000
 	// maxMemory bounds the bytes of all time series and labels, including intermediate results and the
 	// encoded labels.
 	maxMemory = 32 << 20
 )
 
-// Limits of one alarm. The first two are those of AWS.
+// Limits per alarm. The metric and expression limits match AWS.
 const (
 	maxAlarmMetrics     = 10
 	maxAlarmExpressions = 10
 	maxAlarmSteps       = 500
 )
 
-// Error is the rejection of a query, worded for the client.
+// Error describes an invalid query, in a message meant for the client.
 type Error struct{ Message string }
 
 func (e *Error) Error() string { return e.Message }
@@ -53,7 +53,7 @@ func (c *cost) step(n int) error {
 	return nil
 }
 
-// allocate must be called before that many bytes are allocated.
+// allocate charges bytes against the memory limit. Call it before making the allocation.
 func (c *cost) allocate(bytes int) error {
 	const unreserved = 16 << 10
 	if c.memory += bytes; c.memory > maxMemory {

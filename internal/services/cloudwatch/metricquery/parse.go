@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// node is a part of an expression.
+// node is a node in the syntax tree of an expression.
 type node interface {
 	eval(e *evaluation, g grid) (value, error)
 }
@@ -14,7 +14,7 @@ type node interface {
 type (
 	number    float64
 	reference string // the ID of a query
-	metrics   string // METRICS(): what the IDs must contain
+	metrics   string // a METRICS() call; the value is the substring that query IDs must contain
 	list      []node
 	// call applies a function or an operator.
 	call struct {
@@ -23,16 +23,15 @@ type (
 	}
 )
 
-// expression is a parsed query.
 type expression struct {
 	root       node
 	references []reference
 	metrics    []metrics
-	lookup     string // "SEARCH" or "SELECT", if it finds metrics by itself
-	period     int    // in seconds, if a SEARCH has one
+	lookup     string // "SEARCH" or "SELECT" if the expression uses it to look up metrics
+	period     int    // in seconds; set if a SEARCH specifies a period
 }
 
-// precedence lists the binary operators, from the loosest to the tightest.
+// precedence lists the binary operators, from lowest to highest precedence.
 var precedence = [][]string{{"OR", "||"}, {"AND", "&&"}, {"==", "!=", "<", "<=", ">", ">="}, {"+", "-"}, {"*", "/"}}
 
 type parser struct {
@@ -99,7 +98,7 @@ func (p *parser) parseOperand() node {
 	return nil
 }
 
-// parseList parses one or more expressions and the token that closes them.
+// parseList parses one or more comma-separated expressions, followed by the closing token end.
 func (p *parser) parseList(end string) []node {
 	items := []node{p.parseBinary(0)}
 	for p.accept(",") {
@@ -109,7 +108,7 @@ func (p *parser) parseList(end string) []node {
 	return items
 }
 
-// parseCall parses what follows the opening parenthesis.
+// parseCall parses a function call whose name and opening parenthesis have been consumed.
 func (p *parser) parseCall(name string) node {
 	switch name {
 	case "SEARCH":

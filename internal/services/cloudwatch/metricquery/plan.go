@@ -21,7 +21,7 @@ type Plan struct {
 
 type query struct {
 	metricdata.Query
-	expression   // its period becomes that of the query, which is 0 only for a constant
+	expression   // parsed form; its period is set to the query's effective period, which is 0 only for a constant
 	defaultLabel string
 	dynamicLabel []labelPart
 }
@@ -84,7 +84,7 @@ func (q *query) parse(input []string) (err error) {
 	return err
 }
 
-// wrap names q in a rejection.
+// wrap prefixes the message of an *Error with the ID of q. It returns other errors unchanged.
 func (q *query) wrap(err error) error {
 	if rejection, ok := errors.AsType[*Error](err); ok {
 		return errorf("Error in query '%s': %s", q.ID, rejection.Message)
@@ -92,8 +92,8 @@ func (q *query) wrap(err error) error {
 	return err
 }
 
-// resolve checks the references of q. If q has no period, it gets that of its inputs. Resolved
-// is false for the queries that are in progress.
+// resolve checks the references of q. If q has no period, it inherits the period of its inputs. To detect cycles,
+// resolved maps the queries that are still being resolved to false.
 func (p *Plan) resolve(q *query, resolved map[*query]bool) error {
 	if done, seen := resolved[q]; done {
 		return nil
@@ -101,7 +101,7 @@ func (p *Plan) resolve(q *query, resolved map[*query]bool) error {
 		return q.wrap(errorf("The expression depends on itself."))
 	}
 	resolved[q] = false
-	var periods []int // up to two different ones
+	var periods []int // distinct periods of the inputs; two are enough to detect a conflict
 	add := func(input *query) {
 		if input.period != 0 && len(periods) < 2 && !slices.Contains(periods, input.period) {
 			periods = append(periods, input.period)
@@ -135,7 +135,7 @@ func (p *Plan) resolve(q *query, resolved map[*query]bool) error {
 	return nil
 }
 
-// metrics yields the queries that METRICS returns.
+// metrics yields the queries selected by the METRICS() call m.
 func (p *Plan) metrics(m metrics) iter.Seq[*query] {
 	return func(yield func(*query) bool) {
 		for _, q := range p.queries {
@@ -151,8 +151,8 @@ type Request struct {
 	Store           *metricstore.Store
 	Account, Region string
 	Range           Range
-	// Reserve, if set, is told the total number of bytes before they are allocated. That includes
-	// the encoded results, except for their points. An error from it ends the evaluation.
+	// Reserve, if set, is called with the total number of bytes needed, before they are allocated. The total includes
+	// the encoded results, except for their points. If Reserve returns an error, the evaluation stops.
 	Reserve func(bytes int) error
 }
 
@@ -168,8 +168,8 @@ type Result struct {
 // Start returns the first minute of Points[i].
 func (r *Result) Start(i int) metricstore.Minute { return r.grid.start(i) }
 
-// Evaluate returns the results of the queries with ReturnData, in their order. Each has at least
-// one. An error is an [*Error], or comes from r.Reserve.
+// Evaluate returns the results of the queries that have ReturnData set, in query order. Each such query yields at least
+// one result. An error is an [*Error], or comes from r.Reserve.
 func (p *Plan) Evaluate(r Request) ([]Result, error) {
 	e := &evaluation{cost: cost{maxSteps: maxSteps, reserve: r.Reserve}, plan: p, store: r.Store, account: r.Account, region: r.Region}
 	var results []Result

@@ -122,8 +122,8 @@ func (s search) eval(e *evaluation, g grid) (value, error) {
 	return result, nil
 }
 
-// searchLabeler labels each of the metrics with its dimension values, and with its namespace and
-// name where it needs them to stand out.
+// searchLabeler returns a function that labels a metric with its dimension values, adding its namespace and name when
+// they are needed to distinguish the found metrics.
 func searchLabeler(found []metricstore.Metric) func(metricstore.Metric) string {
 	var namespaces, names bool
 	for _, m := range found {

@@ -13,7 +13,7 @@ import (
 //	SELECT F(metric) FROM namespace | SCHEMA(namespace, dimension...) [WHERE dimension = 'value' [AND ...]]
 type selection struct {
 	selector selector
-	metric   metricstore.Metric // the namespace, the name and the dimensions of WHERE
+	metric   metricstore.Metric // the namespace and metric name, with the dimensions from the WHERE clause
 	stat     string
 }
 
@@ -60,7 +60,7 @@ func (p *parser) parseSelect() node {
 	return s
 }
 
-// keyword is accept for the keywords of SELECT, whose case does not matter.
+// keyword consumes the next token if it equals word, ignoring case, and reports whether it did.
 func (p *parser) keyword(word string) bool {
 	return strings.EqualFold(p.peek(), word) && p.next() != ""
 }
@@ -76,7 +76,7 @@ func (s selection) eval(e *evaluation, g grid) (value, error) {
 	}
 	result.metric, result.stat = s.metric, s.stat
 	var notes Notes
-	// Without a metric, nothing tells a missing period from an unknown one.
+	// If no metric matched, missing periods cannot be distinguished from unknown periods, so assume unknown.
 	totals := slices.Repeat([]summary{{unknown: len(found) == 0}}, g.n)
 	for _, m := range found {
 		all, err := e.readUnits(m, g)

@@ -6,17 +6,17 @@ import (
 	"holdfast.internal/internal/cluster/metricstore"
 )
 
-// selector describes the metrics of a SEARCH or a SELECT.
+// selector describes which metrics a SEARCH or a SELECT matches.
 type selector struct {
-	terms     []term // all must match
+	terms     []term // a metric must match every term
 	hasSchema bool
-	schema    []string // the names of all dimensions, sorted
+	schema    []string // sorted dimension names that a metric must have exactly, if hasSchema is set
 }
 
 // term matches a metric whose field has one of the values.
 type term struct {
 	field     field
-	dimension string   // the name, for dimensionField
+	dimension string   // dimension name; used only with dimensionField
 	values    []string // sorted and distinct
 }
 
@@ -44,7 +44,7 @@ func (s *selector) require(f field, dimension, value string) {
 	s.terms = append(s.terms, term{f, dimension, []string{value}})
 }
 
-// matches expects the dimensions of m to be sorted.
+// matches reports whether the selector matches m, whose dimensions must be sorted.
 func (s *selector) matches(m metricstore.Metric) bool {
 	if s.hasSchema && !slices.EqualFunc(m.Dimensions, s.schema, func(d metricstore.Dimension, name string) bool { return d.Name == name }) {
 		return false
@@ -69,8 +69,8 @@ func (t term) matches(m metricstore.Metric) bool {
 		slices.ContainsFunc(m.Dimensions, func(d metricstore.Dimension) bool { return has(d.Name) || has(d.Value) })
 }
 
-// filters returns disjoint filters that together cover the matching metrics. There is one for each
-// value of a dimension, so that asking for two queues does not list all of them.
+// filters returns disjoint store filters that together cover the matching metrics. It makes one filter per requested
+// dimension value, so that a search for two queues does not list every queue.
 func (s *selector) filters(account string) []metricstore.Filter {
 	base := metricstore.Filter{Account: account}
 	for _, t := range s.terms {
@@ -87,7 +87,7 @@ func (s *selector) filters(account string) []metricstore.Filter {
 	}
 	var filters []metricstore.Filter
 	for _, value := range s.terms[i].values {
-		if value != "" { // which no dimension has, and which a filter takes for any value
+		if value != "" { // no dimension has an empty value, and a filter would treat it as a wildcard
 			base.Dimensions = []metricstore.Dimension{{Name: s.terms[i].dimension, Value: value}}
 			filters = append(filters, base)
 		}
@@ -95,14 +95,14 @@ func (s *selector) filters(account string) []metricstore.Filter {
 	return filters
 }
 
-// find returns the first limit metrics that match. Each metric that it examines costs a step,
-// or several if there are many terms.
+// find returns up to limit matching metrics. Each metric examined costs one step, or several if the selector has many
+// terms.
 func (s *selector) find(e *evaluation, limit int) ([]metricstore.Metric, error) {
 	const (
 		pageSize     = MaxSearchResults + 1
-		listSteps    = 25 // for a call of List, which may scan the custom metrics
+		listSteps    = 25 // cost of one List call, which may scan the custom metrics
 		termsPerStep = 16
-		metricSize   = 128 // bytes, without the strings, which belong to the store
+		metricSize   = 128 // in bytes, excluding the strings, which the store owns
 	)
 	var found []metricstore.Metric
 	for _, filter := range s.filters(e.account) {

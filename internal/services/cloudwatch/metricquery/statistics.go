@@ -21,7 +21,7 @@ const (
 // Statistics are the names of the supported statistics.
 var Statistics = []string{sampleCount, average, sum, minimum, maximum}
 
-// Statistic computes one of [Statistics] from at least one sample.
+// Statistic computes the named statistic, one of [Statistics], from s, which must have at least one sample.
 func Statistic(s metricstore.Stats, name string) float64 {
 	switch name {
 	case sampleCount:
@@ -55,26 +55,26 @@ func checkPeriod(seconds int) error {
 	return errorf("The period must be 1, 5, 10, 20, 30 or a multiple of 60, not %d.", seconds)
 }
 
-// State tells whether a period has a value.
+// State indicates whether a period has a value.
 type State uint8
 
 // The states of a period.
 const (
 	Missing State = iota // known to have no data
 	Present
-	Unknown // this node cannot tell
+	Unknown // this node does not know whether the period has data
 )
 
 // Point is one period of a time series.
 type Point struct {
 	State State
 	Value float64
-	// SampleCount is 0 for the result of an expression. If it is positive in an Unknown point,
-	// it and Value describe the minutes of the period that are known.
+	// SampleCount is 0 for the result of an expression. If it is positive in an Unknown point, SampleCount and Value
+	// describe only the known minutes of the period.
 	SampleCount float64
 }
 
-// present returns a point with the value x. As at AWS, a division by zero has no result.
+// present returns a point with the value x, or a missing point if x is not finite. As in AWS, x/0 has no result.
 func present(x float64) Point {
 	if math.IsNaN(x) || math.IsInf(x, 0) {
 		return Point{}
@@ -89,7 +89,7 @@ func pointOf(s metricstore.Stats, stat string) Point {
 	return Point{Present, Statistic(s, stat), s.Count}
 }
 
-// StoreMetric returns the store's name for a metric of an account.
+// StoreMetric converts an account's metric to the form by which the metric store identifies it.
 func StoreMetric(account string, m metricdata.Metric) metricstore.Metric {
 	result := metricstore.Metric{Account: account, Namespace: m.Namespace, Name: m.Name}
 	for _, d := range m.Dimensions {
@@ -98,14 +98,14 @@ func StoreMetric(account string, m metricdata.Metric) metricstore.Metric {
 	return result
 }
 
-// Datapoint summarizes the samples of one period that have one unit.
+// Datapoint summarizes the samples that share a period and a unit.
 type Datapoint struct {
 	Start metricstore.Minute
 	Unit  string
 	Stats metricstore.Stats
 }
 
-// Datapoints returns the periods of a metric that have data, oldest first. An empty unit matches all.
+// Datapoints returns the periods in which a metric has data, oldest first. An empty unit matches every unit.
 func Datapoints(store *metricstore.Store, m metricstore.Metric, unit string, r Range, periodSeconds int) []Datapoint {
 	g := r.grid(minutesOf(periodSeconds))
 	var result []Datapoint
@@ -131,7 +131,7 @@ func (m metricStat) eval(e *evaluation, g grid) (value, error) {
 	return value{seriesKind, []series{s}, notes}, err
 }
 
-// read returns a statistic of a metric. Without a unit, it takes the first one that has data.
+// read returns one statistic of a metric as a time series. If unit is empty, it uses the first unit that has data.
 func (e *evaluation) read(m metricstore.Metric, stat, unit string, g grid) (series, Notes, error) {
 	result, err := e.newSeries(g)
 	if err != nil {
@@ -153,7 +153,7 @@ func (e *evaluation) read(m metricstore.Metric, stat, unit string, g grid) (seri
 			notes.Units = units
 		}
 	}
-	// For a unit that the metric lacks, any series tells missing periods from unknown ones.
+	// If the metric lacks the unit, fall back to the first series, which still shows which periods are unknown.
 	stored := all[max(0, slices.IndexFunc(all, func(s metricstore.Series) bool { return s.Unit == unit }))]
 	notes.NotRetained = stored.Partial
 	for i, p := range stored.Points {
@@ -173,8 +173,8 @@ func (e *evaluation) read(m metricstore.Metric, stat, unit string, g grid) (seri
 	return result, notes, nil
 }
 
-// readUnits is grid.read, and counts a step for each unit after the first. The steps of an alarm
-// must not depend on the data, and it has few metrics.
+// readUnits calls grid.read and charges a step for each unit after the first. Alarms are not charged, because their
+// step count must not depend on the data and they have few metrics.
 func (e *evaluation) readUnits(m metricstore.Metric, g grid) ([]metricstore.Series, error) {
 	all := g.read(e.store, m)
 	if e.forAlarm {

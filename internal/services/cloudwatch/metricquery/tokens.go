@@ -16,8 +16,8 @@ var (
 	escape          = regexp.MustCompile(`\\(.)`)
 )
 
-// tokens is the input of a parser. After the first error it appears empty, so a parser needs to
-// check err only at its end.
+// tokens is the input of a parser. After the first error it appears empty, so a parser needs to check err only once,
+// when it has finished.
 type tokens struct {
 	rest []string
 	err  error
@@ -39,7 +39,7 @@ func (t *tokens) next() string {
 	return token
 }
 
-// accept consumes the next token if it is one of these.
+// accept consumes the next token if it is among wanted, and reports whether it did.
 func (t *tokens) accept(wanted ...string) bool {
 	return slices.Contains(wanted, t.peek()) && t.next() != ""
 }
@@ -61,7 +61,7 @@ func (t *tokens) quoted(quote byte) string {
 	return escape.ReplaceAllString(t.raw(quote), "$1")
 }
 
-// raw is quoted, but keeps the escape sequences.
+// raw consumes a string in the given quotes, and returns its contents with escape sequences intact.
 func (t *tokens) raw(quote byte) string {
 	if !isQuoted(t.peek(), quote) {
 		t.unexpected("a string in " + string(quote) + " quotes")

@@ -22,24 +22,24 @@ import (
 // Dialect is the syntax that a service accepts.
 type Dialect uint8
 
-// The dialects. That of rules has no at(), and its rate() has a singular unit exactly if the value is 1.
+// The dialects. The Rule dialect has no at(), and its rate() requires a singular unit if and only if the value is 1.
 const (
 	Scheduler Dialect = iota
 	Rule
 )
 
-// Every error of Parse wraps one of these.
+// Every error returned by Parse wraps one of these errors.
 var (
 	ErrExpression = errors.New("invalid schedule expression")
 	ErrZone       = errors.New("unknown time zone")
 )
 
-// Reason returns what an error that wraps ErrExpression says is wrong with the expression.
+// Reason returns the message of an error that wraps ErrExpression, without the ErrExpression prefix.
 func Reason(err error) string { return strings.TrimPrefix(err.Error(), ErrExpression.Error()+": ") }
 
 // Schedule is a parsed expression. It is safe for concurrent use.
 type Schedule struct {
-	// One of these describes it.
+	// Exactly one of these fields is set.
 	at     time.Time
 	period time.Duration
 	cron   *cron
@@ -75,8 +75,8 @@ func Parse(d Dialect, expression, zone string) (s Schedule, err error) {
 	return s, nil
 }
 
-// parseAt accepts a local time that a clock change skips. Unlike cron, at() has no other
-// occurrence, so it fires as if the clock had not changed yet.
+// parseAt parses the argument of at(). It accepts a local time that a clock change skips: unlike cron, at() has no
+// other occurrence, so it fires as if the clock had not changed yet.
 func parseAt(text string, zone *time.Location) (time.Time, error) {
 	const layout = "2006-01-02T15:04:05"
 	wall, err := time.Parse(layout, text)
@@ -109,8 +109,8 @@ func (s Schedule) OneTime() bool { return s.period == 0 && s.cron == nil }
 // Cron reports whether the expression is cron().
 func (s Schedule) Cron() bool { return s.cron != nil }
 
-// Next returns the first occurrence of a schedule that starts at from, or false if there is none.
-// For rate() that is from itself. For at() it is the given time, even if that is earlier.
+// Next returns the first occurrence of a schedule that starts at from, or false if there is none. For rate(), the
+// result is from itself. For at(), it is the expression's time, even if that is before from.
 func (s Schedule) Next(from time.Time) (time.Time, bool) {
 	switch {
 	case s.cron != nil:
@@ -133,8 +133,8 @@ func (s Schedule) After(start, t time.Time) (time.Time, bool) {
 	return s.at, s.at.After(t)
 }
 
-// Count returns how many occurrences follow the occurrence first, up to and including the time last,
-// which must not be before it. Its cost grows with the days between them, not with the result.
+// Count returns the number of occurrences after first, up to and including last. first must be an occurrence, and last
+// must not precede it. The cost is proportional to the days between them, not to the result.
 func (s Schedule) Count(first, last time.Time) uint64 {
 	switch {
 	case s.cron != nil:

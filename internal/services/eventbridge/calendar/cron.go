@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// cron is a parsed cron expression. It is evaluated on wall-clock times, which are represented as
-// times in UTC, and each match is then mapped to the zone. So a local time that a clock change skips
-// does not occur, and one that it repeats occurs once.
+// cron is a parsed cron expression. It is evaluated on local wall-clock times, represented as times in UTC, and each
+// match is then mapped to the zone. So it never fires at a local time that a clock change skips, and fires only once at
+// a local time that a clock change repeats.
 type cron struct {
-	minutes, hours, months, years []int // ascending
+	minutes, hours, months, years []int // matching values, in ascending order
 	day                           func(date time.Time) bool
 	zone                          *time.Location
 }

@@ -14,8 +14,8 @@ import (
 type field struct {
 	name     string
 	min, max int
-	names    []string // of the values from min
-	wraps    bool     // a range may pass max, as in FRI-MON
+	names    []string // names of the values, starting at min
+	wraps    bool     // a range may wrap around past max, as in FRI-MON
 }
 
 var (
@@ -30,7 +30,7 @@ var (
 	weekField       = field{name: "number after #", min: 1, max: 5}
 )
 
-// cronParser keeps the first error, after which its results have no meaning.
+// cronParser records the first parse error. Its results are meaningless after an error.
 type cronParser struct{ err error }
 
 func parseCron(text string, zone *time.Location) (*cron, error) {
@@ -54,7 +54,7 @@ func parseCron(text string, zone *time.Location) (*cron, error) {
 	return c, p.err
 }
 
-// dayOfMonth parses a list, L (the last day), L-2 (two days before it), or one of these days
+// dayOfMonth parses the day-of-month field: a list, L (the last day), L-2 (two days before the last), or a single day
 // followed by W (the nearest weekday).
 func (p *cronParser) dayOfMonth(text string) func(time.Time) bool {
 	text, nearest := strings.CutSuffix(text, "W")

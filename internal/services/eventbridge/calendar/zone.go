@@ -8,8 +8,8 @@ import (
 	_ "time/tzdata" // for hosts and images without zone files
 )
 
-// zoneSyntax excludes what time.LoadLocation finds on some hosts only, such as "localtime",
-// "right/UTC" and "Europe//Berlin". That also bounds the cache.
+// zoneSyntax rejects names that time.LoadLocation accepts only on some hosts, such as "localtime", "right/UTC" and
+// "Europe//Berlin". This also bounds the size of the zones cache.
 var zoneSyntax = regexp.MustCompile(`^[A-Z][\w+-]*(/[A-Z][\w+-]*)*$`)
 
 // zones caches locations by name, because time.LoadLocation reads a file on every call.
@@ -34,8 +34,8 @@ func loadZone(name string) (*time.Location, error) {
 // wallClock returns what clocks in a zone show at t, as a time in UTC.
 func wallClock(t time.Time, zone *time.Location) time.Time { return t.UTC().Add(offset(t, zone)) }
 
-// instant returns when clocks in a zone first show wall, which time.Date leaves unspecified around
-// a clock change. If they skip it, instant returns when they would have shown it, and false.
+// instant returns the first moment at which clocks in the zone show wall; time.Date leaves this unspecified around a
+// clock change. If a clock change skips wall, instant returns the moment under the old offset, and false.
 func instant(wall time.Time, zone *time.Location) (time.Time, bool) {
 	before, after := offset(wall.Add(-24*time.Hour), zone), offset(wall.Add(24*time.Hour), zone)
 	for _, o := range [...]time.Duration{before, after} {

@@ -1,4 +1,5 @@
-// Package eventformat writes the JSON of EventBridge events. It is pure, and what it writes is always a valid SQS message body.
+// Package eventformat writes the JSON of EventBridge events. It is deterministic and does no I/O, and its output is
+// always a valid SQS message body.
 package eventformat
 
 import (
@@ -10,7 +11,7 @@ import (
 	"holdfast.internal/internal/pure/jsonscan"
 )
 
-// Event is an event of a bus (EventBridge user guide, "AWS service event metadata").
+// Event is an event on an event bus. See "AWS service event metadata" in the EventBridge user guide.
 type Event struct {
 	ID, DetailType, Source, Account, Region string
 
@@ -19,14 +20,14 @@ type Event struct {
 	Detail    string // valid JSON; see ValidDetail
 }
 
-// ValidDetail reports whether a text is a JSON object that rules can read once it is inside an event.
+// ValidDetail reports whether text is a UTF-8 JSON object that stays within the nesting limit inside an event.
 func ValidDetail(text string) bool {
 	depth, err := jsonscan.Check(text)
 	return err == nil && depth < jsonscan.MaxDepth && strings.HasPrefix(strings.TrimLeft(text, " \t\r\n"), "{") && utf8.ValidString(text)
 }
 
-// Append appends the event's JSON, with the members in the order of AWS. The detail keeps its numbers,
-// escapes and order of keys, and loses the white space between its tokens.
+// Append appends the event's JSON, with members in the same order as AWS. Whitespace between the tokens of Detail is
+// removed; its numbers, escapes and key order are preserved.
 func (e *Event) Append(dst []byte) []byte {
 	dst = appendString(append(dst, `{"version":"0","id":`...), e.ID)
 	dst = appendString(append(dst, `,"detail-type":`...), e.DetailType)
@@ -45,12 +46,12 @@ func (e *Event) Append(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// RuleEvent is the event of a scheduled rule for an occurrence at a time in Unix milliseconds.
+// RuleEvent returns the event that a scheduled rule emits. scheduled is the occurrence's time in Unix milliseconds.
 func RuleEvent(id, ruleARN string, scheduled int64) []byte {
 	return scheduledEvent(id, "aws.events", ruleARN, scheduled, `{}`)
 }
 
-// ScheduleEvent is the event of a schedule without Input. As in AWS, its detail is a string.
+// ScheduleEvent returns the event that a schedule without Input emits. As in AWS, its detail is a JSON string.
 func ScheduleEvent(id, scheduleARN string, scheduled int64) []byte {
 	return scheduledEvent(id, "aws.scheduler", scheduleARN, scheduled, `"{}"`)
 }

@@ -10,26 +10,26 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// The limits of EventBridge, in characters and entries.
+// EventBridge's limits. Lengths are in characters.
 const (
-	maxTextLength = 8192 // of an Input or an InputTemplate
+	maxTextLength = 8192 // applies to Input and InputTemplate
 	maxPathLength = 256
 	maxNameLength = 256
 	maxPaths      = 100
 )
 
-// InputKind says what a target receives.
+// InputKind specifies how a target's input is derived from the event.
 type InputKind byte
 
 // The kinds of input.
 const (
 	WholeEvent InputKind = iota
-	Constant             // Input
-	Path                 // InputPath
-	Template             // InputTransformer
+	Constant             // the target's Input: a fixed JSON text
+	Path                 // the target's InputPath: one part of the event
+	Template             // the target's InputTransformer
 )
 
-// InputConfig is a target's Input, InputPath or InputTransformer, as it was given.
+// InputConfig is a target's Input, InputPath or InputTransformer, as the client supplied it.
 type InputConfig struct {
 	Kind  InputKind
 	Text  string      // the Input, the InputPath or the InputTemplate
@@ -52,21 +52,21 @@ func WalkInputConfig(f *fields.Walk, c InputConfig) InputConfig {
 	return c
 }
 
-// InputError says why an InputConfig is invalid.
+// InputError describes why an InputConfig is invalid.
 type InputError struct{ subject, problem string }
 
 func invalid(subject, format string, args ...any) *InputError {
 	return &InputError{subject, fmt.Sprintf(format, args...)}
 }
 
-// Message is the text of the ValidationException.
+// Message returns the ValidationException message for the target with the given ID.
 func (e *InputError) Message(targetID string) string {
 	return e.subject + " for target " + targetID + e.problem
 }
 
 func (e *InputError) Error() string { return e.subject + e.problem }
 
-// Compile validates a configuration. The Input is nil for WholeEvent, and an error is an *InputError.
+// Compile validates and compiles c. It returns a nil Input for WholeEvent. Any error is an *InputError.
 func Compile(c InputConfig) (*Input, error) {
 	in := &Input{kind: c.Kind, text: c.Text}
 	var err *InputError
@@ -88,7 +88,7 @@ func Compile(c InputConfig) (*Input, error) {
 	return in, nil
 }
 
-// estimateSize uses the sizes of a 64-bit platform, doubled for the spare capacity of slices.
+// estimateSize estimates the Input's memory from 64-bit sizes, doubled for slices to allow for spare capacity.
 func (in *Input) estimateSize(c InputConfig) int {
 	const inputBytes, pathBytes, variableBytes, placeholderBytes = 128, 2 * 32, 2 * 16, 2 * 12
 	size := inputBytes + len(c.Text) + variableBytes*len(in.variables) + placeholderBytes*len(in.placeholders)
@@ -111,7 +111,7 @@ func (in *Input) compileConstant() *InputError {
 	return nil
 }
 
-// checkText also makes the text valid in an SQS message.
+// checkText validates the length and encoding of in.text, and escapes the characters that SQS does not allow.
 func (in *Input) checkText(subject string) *InputError {
 	if utf8.RuneCountInString(in.text) > maxTextLength || !utf8.ValidString(in.text) {
 		return invalid(subject, " must be at most %d Unicode characters.", maxTextLength)
@@ -133,8 +133,8 @@ func checkPath(path string) (segments int, err *InputError) {
 	return segments, nil
 }
 
-// findSyntaxError describes the position of the first error in a text, or returns "" if the text is one or
-// more JSON values separated by white space. A multi-line template is one string per line.
+// findSyntaxError describes the position of the first syntax error in text. It returns "" if text is one or more JSON
+// values separated by whitespace, because a multi-line template has one JSON string per line.
 func findSyntaxError(text string) string {
 	const space = " \t\r\n"
 	for rest := text; ; {

@@ -1,9 +1,9 @@
-// Package eventrule is what an EventBridge rule does with an event: it matches the rule's pattern, and builds
-// the input of each target. It is pure, and runs during apply.
+// Package eventrule evaluates an EventBridge rule on an event: it matches the rule's pattern and builds each target's
+// input. It is deterministic and runs while Raft entries are applied.
 //
-// Operations return their cost in the steps of sns.MaxSteps. The cost never depends on what is cached,
-// so a fan-out that continues after a restart gets as far on every replica. For that reason parsing the
-// event for patterns is not counted here. Package sns charges for it by the size of the event.
+// Operations return their cost in steps, the unit of the work budget sns.MaxSteps. The cost never depends on what is
+// cached, so a fan-out that resumes after a restart makes the same progress on every replica. For the same reason,
+// parsing the event for patterns is not counted here; package sns charges for it by event size.
 package eventrule
 
 import (
@@ -11,44 +11,43 @@ import (
 	"holdfast.internal/sns"
 )
 
-// What takes about as long as one step.
+// Amounts of work that each cost one step of the sns.MaxSteps budget.
 const (
 	valuesPerStep       = 64   // values compared, path segments followed, or placeholders replaced
-	bytesPerStep        = 1024 // examined by a pattern, or of an input, which is stored as a record of its own
-	scannedBytesPerStep = 4096 // of an event in which paths are looked up
+	bytesPerStep        = 1024 // bytes examined by a pattern, or bytes of a target's input, which is stored as a separate record
+	scannedBytesPerStep = 4096 // event bytes scanned to look up paths
 )
 
 // byteCostVersion is the state version from which patterns and paths are charged for the bytes that they read.
 const byteCostVersion = 6
 
-// Failure is the permanent failure of one delivery.
+// Failure describes why a delivery failed permanently.
 type Failure struct {
 	Problem target.Problem
-	Message string // for the user of a dry run
+	Message string // explanation shown in the result of a dry run
 }
 
-// The failures.
+// The failures that matching an event or building an input can cause.
 var (
 	ErrPatternTooExpensive = &Failure{target.PatternUndecided, "Matching the event against the rule's pattern exceeds the limit of 4,194,304 steps."}
 	ErrInputTooLarge       = &Failure{target.InputTooLarge, "The input for the target exceeds the limit of 1,048,576 bytes."}
 	ErrInvalidJSON         = &Failure{target.InvalidJSON, "Invalid input for target. The placeholder of an object or an array must not be inside quotes."}
 )
 
-// Event is one event as all rules and targets see it. It is parsed when the first pattern needs that.
-// Its text must be valid JSON. It is not safe for concurrent use.
+// Event is an event shared by all the rules and targets that process it. It is parsed lazily, when a pattern first
+// needs it. Its text must be valid JSON. It is not safe for concurrent use.
 type Event struct {
-	// StateVersion decides the steps of the next operation. Results do not depend on it.
+	// StateVersion selects how the cost of an operation is computed. It does not affect results.
 	StateVersion uint32
 
 	json    string
-	payload sns.Payload       // for patterns
-	values  map[string]string // the JSON at recently used paths, or "" if there is none
-	summary string            // <aws.events.event>
+	payload sns.Payload       // the event in the form that patterns match against
+	values  map[string]string // cached JSON value for each recently used path, or "" if the path is absent
+	summary string            // cached value of the <aws.events.event> variable
 
-	last match // the targets of a rule ask one after another
+	last match // cached, because a rule's pattern is matched once for each of its targets in a row
 }
 
-// match is the result of one pattern.
 type match struct {
 	pattern        *sns.EventPattern
 	matched        bool
@@ -56,14 +55,14 @@ type match struct {
 	failure        *Failure
 }
 
-// NewEvent returns the event with a JSON text.
+// NewEvent returns an Event for the given JSON text.
 func NewEvent(json string) *Event { return &Event{json: json, payload: *sns.NewPayload(nil, json)} }
 
 // JSON returns the text of the event.
 func (e *Event) JSON() string { return e.json }
 
-// Match reports whether the event matches a pattern. If that cannot be decided, the delivery to each of the
-// rule's targets fails: a match could disclose an event to the wrong target, and a mismatch could lose it.
+// Match reports whether the event matches a pattern. If matching is too expensive to finish, it returns a failure for
+// all of the rule's targets: assuming a match could leak the event, and assuming a mismatch could lose it.
 func (e *Event) Match(p *sns.EventPattern) (matched bool, steps int, failure *Failure) {
 	if e.last.pattern != p {
 		work, examined := e.payload.Work(), e.payload.Examined()
@@ -79,7 +78,7 @@ func (e *Event) Match(p *sns.EventPattern) (matched bool, steps int, failure *Fa
 	return e.last.matched, e.last.examined / bytesPerStep, e.last.failure
 }
 
-// Explain lays out the text of a pattern, and marks the lines that keep the event from matching.
+// Explain splits a pattern's text into lines, and marks the lines that prevent the event from matching.
 func (e *Event) Explain(p *sns.EventPattern, text string) []sns.FilterLine {
 	return p.Explain(text, &e.payload)
 }

@@ -9,14 +9,14 @@ import (
 	"holdfast.internal/internal/pure/target"
 )
 
-// Input builds what a target receives. It is immutable, and nil passes the whole event on.
+// Input builds the body that a target receives. It is immutable. A nil Input passes the whole event through.
 type Input struct {
 	kind         InputKind
 	text         string
-	variables    []string // that the template uses: paths, and names of predefined variables
-	paths        []string // that it reads from an event
+	variables    []string // variables that the template uses: JSON paths and predefined variable names
+	paths        []string // JSON paths to read from each event
 	placeholders []placeholder
-	work         int // path segments and placeholders
+	work         int // number of path segments and placeholders, used to compute the cost
 	size         int
 }
 
@@ -28,10 +28,10 @@ func (in *Input) Size() int {
 	return in.size
 }
 
-// Rule holds the predefined variables of a rule. Neither needs escaping in JSON.
+// Rule holds the values of a rule's predefined template variables. Neither value needs JSON escaping.
 type Rule struct{ ARN, Name string }
 
-// Apply returns the input for an event that was ingested at a time in Unix milliseconds.
+// Apply returns the target's input for an event. ingested is the event's ingestion time in Unix milliseconds.
 func (in *Input) Apply(e *Event, rule Rule, ingested int64) (body string, steps int, failure *Failure) {
 	if in == nil {
 		return e.json, 0, nil
@@ -39,12 +39,12 @@ func (in *Input) Apply(e *Event, rule Rule, ingested int64) (body string, steps 
 	body, size, failure := in.build(e, rule, ingested)
 	steps = in.work/valuesPerStep + size/bytesPerStep
 	if len(in.paths) > 0 && e.StateVersion >= byteCostVersion {
-		steps += len(e.json) / scannedBytesPerStep // even if the values were cached
+		steps += len(e.json) / scannedBytesPerStep // charged even if the values were cached, so that replicas agree on the cost
 	}
 	return body, steps, failure
 }
 
-// build also returns the number of bytes that it is charged for.
+// build returns the target's input and the number of bytes to charge for it.
 func (in *Input) build(e *Event, rule Rule, ingested int64) (body string, size int, failure *Failure) {
 	e.lookUp(in.paths)
 	switch in.kind {
@@ -87,7 +87,7 @@ func (e *Event) valueOf(variable string, rule Rule, ingested int64) string {
 // summaryPaths are the paths that summarize reads.
 var summaryPaths = []string{"$.id", "$.account", "$.detail-type", "$.time", "$.source", "$.region", "$.resources", "$.version"}
 
-// summarize returns the event without its detail, with the names and the order of AWS (AWS recording
+// summarize returns the event without its detail, using AWS's member names and order (source: AWS recording
 // test_input_transformer_predefined_variables).
 func (e *Event) summarize() string {
 	if e.summary == "" {
@@ -99,8 +99,8 @@ func (e *Event) summarize() string {
 	return e.summary
 }
 
-// measure returns the size of the result without reading the values. It therefore counts the quotes that
-// an object or an array loses in a text.
+// measure returns an upper bound on the rendered size without scanning the values. It overcounts by the quotes that are
+// stripped from an object or array inserted into plain text.
 func (in *Input) measure(values []string) int {
 	size := len(in.text)
 	for _, p := range in.placeholders {
@@ -113,7 +113,7 @@ func (in *Input) measure(values []string) int {
 	return size
 }
 
-// render replaces the placeholders. A string keeps its escapes, so that no value can break the result.
+// render replaces the placeholders with values. Strings keep their escapes, so no value can break the output's syntax.
 func (in *Input) render(values []string, size int) (string, *Failure) {
 	out := make([]byte, 0, size)
 	var end int32
@@ -125,7 +125,7 @@ func (in *Input) render(values []string, size int) (string, *Failure) {
 		case value[0] == '"':
 			out = append(out, value[1:len(value)-1]...)
 		case p.context == inString && strings.Contains(value, `"`):
-			// Despite its documentation, AWS removes quotes only in a text (AWS recording
+			// Despite its documentation, AWS strips quotes only in a top-level string (source: AWS recording
 			// test_input_transformer_nested_keys_replacement_not_valid).
 			return "", ErrInvalidJSON
 		default:

@@ -12,12 +12,12 @@ import (
 // segment is a part of a JSON path: the name of a member, or the position of an element.
 type segment struct {
 	name     string
-	position int32 // -1 for a member
+	position int32 // array index, or -1 for an object member
 }
 
 func member(name string) segment { return segment{name: name, position: -1} }
 
-// cutSegment removes ".name" or "[n]" from the beginning of a text that is not empty.
+// cutSegment removes the leading ".name" or "[n]" from path, which must not be empty.
 func cutSegment(path string) (s segment, rest string, ok bool) {
 	if path[0] == '[' {
 		digits, rest, closed := strings.Cut(path[1:], "]")
@@ -25,7 +25,7 @@ func cutSegment(path string) (s segment, rest string, ok bool) {
 		return segment{position: int32(n)}, rest, closed && err == nil
 	}
 	name := path[1:]
-	if end := strings.IndexAny(name, ".[]*()"); end >= 0 { // the rest is JSONPath that is not supported
+	if end := strings.IndexAny(name, ".[]*()"); end >= 0 { // "]", "*", "(" and ")" also end a name, so that unsupported JSONPath syntax is rejected
 		name, rest = name[:end], name[end:]
 	}
 	return member(name), rest, path[0] == '.' && name != ""
@@ -47,20 +47,20 @@ func (s segment) compare(other segment) int {
 	return strings.Compare(s.name, other.name)
 }
 
-// query is a tree of the paths that one scan of an event looks for.
+// query is a node in the tree of JSON paths that one scan of an event looks up.
 type query struct {
 	segment
-	children []*query // sorted
-	from, to int      // of the last value that was found here
+	children []*query // sorted by segment
+	from, to int      // byte range in the event of the last value found at this path
 }
 
-// search returns the place of a segment among the children, and whether it is there.
+// search returns the index of s among the children, or its insertion point, and whether it is present.
 func (q *query) search(s segment) (int, bool) {
 	return slices.BinarySearchFunc(q.children, s, func(child *query, s segment) int { return child.compare(s) })
 }
 
-// follow goes along a valid path, and adds what is missing of it. After a scan, found reports whether
-// the event has the value. Of two members with the same name, only the last one counts.
+// follow walks the tree along a valid path, adding missing nodes. After a scan, found reports whether the event has a
+// value at that path. If an object repeats a member name, only the last member counts.
 func (q *query) follow(path string) (end *query, found bool) {
 	found = true
 	for path = path[len("$"):]; path != ""; {
@@ -76,7 +76,7 @@ func (q *query) follow(path string) (end *query, found bool) {
 	return q, found
 }
 
-// scan reads the value that begins with a token. A nil query skips it.
+// scan consumes the JSON value that begins with token t and records its position in q. A nil q skips the value.
 func (q *query) scan(s *jsonscan.Scanner, json string, t jsonscan.Token) {
 	end := t.End()
 	switch {
@@ -91,7 +91,7 @@ func (q *query) scan(s *jsonscan.Scanner, json string, t jsonscan.Token) {
 	}
 }
 
-// scanChildren reads the rest of an object or an array, and returns its end.
+// scanChildren consumes the rest of an object or an array, and returns its end offset.
 func (q *query) scanChildren(s *jsonscan.Scanner, json string) int {
 	last := q.children[len(q.children)-1].position
 	for next := (segment{}); next.position <= max(0, last); next.position++ {
@@ -115,7 +115,7 @@ func (q *query) scanChildren(s *jsonscan.Scanner, json string) int {
 	return s.SkipToEnd()
 }
 
-// maxCachedPaths bounds Event.values, which saves a scan for each target that uses the same paths as an earlier one.
+// maxCachedPaths bounds the Event.values cache, which avoids rescanning the event for targets that use the same paths.
 const maxCachedPaths = 1024
 
 // lookUp puts the values at valid paths into e.values, with at most one scan of the event.

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// The predefined variables.
+// The variables that EventBridge predefines for input templates.
 const (
 	ruleARN       = "aws.events.rule-arn"
 	ruleName      = "aws.events.rule-name"
@@ -21,17 +21,17 @@ type placeholder struct {
 	context  context
 }
 
-// context is where a placeholder stands.
+// context is the syntactic position of a placeholder in its template.
 type context byte
 
 const (
-	asValue  context = iota // outside of strings
-	inText                  // in a string that is the template, or one of its lines
+	asValue  context = iota // outside any string
+	inText                  // in a top-level string: the whole template or one of its lines
 	inString                // in a string inside an object or an array
 )
 
-// compileTemplate finds the placeholders. Like AWS, it requires valid JSON when each is replaced by null.
-// No value that Apply inserts can then change the structure of the result.
+// compileTemplate finds and validates the placeholders. Like AWS, it requires the template to be valid JSON when every
+// placeholder is replaced by null, so no value that Apply inserts can change the structure of the result.
 func (in *Input) compileTemplate(paths []NamedPath) *InputError {
 	if err := in.checkText("InputTemplate"); err != nil {
 		return err
@@ -61,7 +61,7 @@ func (in *Input) compileTemplate(paths []NamedPath) *InputError {
 	return nil
 }
 
-// declare maps the name of each placeholder to its variable.
+// declare maps each allowed placeholder name to its JSON path or predefined variable.
 func declare(paths []NamedPath) (map[string]string, *InputError) {
 	if len(paths) > maxPaths {
 		return nil, invalid("InputPathsMap", " must have at most %d entries.", maxPaths)
@@ -79,7 +79,7 @@ func declare(paths []NamedPath) (map[string]string, *InputError) {
 	return declared, nil
 }
 
-// use returns the index of a variable, which is added on its first use.
+// use returns the index of variable in in.variables, adding it on first use.
 func (in *Input) use(variable string) uint8 {
 	if i := slices.Index(in.variables, variable); i >= 0 {
 		return uint8(i)
@@ -94,7 +94,7 @@ func (in *Input) use(variable string) uint8 {
 	return uint8(len(in.variables) - 1)
 }
 
-// findPlaceholders leaves any "<" that does not begin a "<name>" as text.
+// findPlaceholders returns each "<name>" in the template. Any other "<" is literal text.
 func findPlaceholders(template string) (found []placeholder) {
 	where, depth := asValue, 0
 	for i := 0; i < len(template); i++ {
@@ -122,7 +122,7 @@ func findPlaceholders(template string) (found []placeholder) {
 	return found
 }
 
-// nameLength is the length of the variable name that a text begins with.
+// nameLength returns the length of the variable name at the start of text.
 func nameLength(text string) int {
 	for i := range len(text) {
 		if c := text[i]; (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' && c != '-' && c != '.' {

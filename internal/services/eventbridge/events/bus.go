@@ -38,11 +38,11 @@ func (k BusKey) compare(other BusKey) int {
 	return cmp.Or(cmp.Compare(k.Account, other.Account), cmp.Compare(k.Name, other.Name))
 }
 
-// BusConfig is the part of a bus that an update replaces. It is stored and returned, and has no effect.
+// BusConfig is the part of a bus that UpdateBus replaces. It is stored and returned to clients, but has no effect.
 type BusConfig struct {
 	Description         string
 	KMSKey              string
-	DeadLetterARN       string // in AWS, for events that cannot be decrypted
+	DeadLetterARN       string // AWS uses this queue for events that cannot be decrypted
 	LogDetail, LogLevel string
 }
 
@@ -51,10 +51,11 @@ type Bus struct {
 	BusKey
 	BusConfig
 	Tags              []policy.Tag     // sorted by key
-	Created, Modified clustertime.Time // the default bus has no Created, and no Modified before an update
-	Rules             int              // how many it has
+	Created, Modified clustertime.Time // on the default bus, Created is always 0 and Modified is 0 until an update
+	Rules             int              // number of rules on the bus
 
-	// Missed counts the occurrences of its scheduled rules that were skipped because an earlier one fired late.
+	// Missed counts occurrences of the bus's scheduled rules that were skipped because an earlier occurrence fired
+	// late.
 	Missed   uint64
 	LastMiss clustertime.Time
 }
@@ -66,7 +67,7 @@ type (
 		Config BusConfig
 		Tags   []policy.Tag
 	}
-	// UpdateBus replaces the configuration of a bus, except for the parts that it keeps. It returns the Bus.
+	// UpdateBus replaces a bus's configuration, except for the fields selected by the Keep flags. It returns the Bus.
 	UpdateBus struct {
 		BusKey
 		Config                                   BusConfig
@@ -106,8 +107,8 @@ func (s *State) bus(key BusKey) (Bus, error) {
 	return Bus{}, &Error{BusNotFound}
 }
 
-// storeBus stores a default bus only while it is in use, so an unused one does not prevent the
-// deletion of its account or a change of the region.
+// storeBus adds or replaces a bus. A default bus is stored only while it is in use, so that an unused default bus does
+// not block deleting its account or changing the region.
 func (s *State) storeBus(b Bus) {
 	s.removeBus(b.BusKey)
 	if b.Name == DefaultBus && b.Rules == 0 && len(b.Tags) == 0 && b.BusConfig == (BusConfig{}) {

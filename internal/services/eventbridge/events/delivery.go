@@ -12,11 +12,11 @@ var _ fsm.TopicOwner = (*State)(nil)
 
 // RuleCounters are running totals of a rule's finished deliveries.
 type RuleCounters struct {
-	Invocations       uint64 // including those that failed
-	FailedInvocations uint64 // dead-lettered or lost
+	Invocations       uint64 // includes failed invocations
+	FailedInvocations uint64 // deliveries that were dead-lettered or lost
 }
 
-// countedRule is stored apart from its rule, so that a delivery does not copy the rule.
+// countedRule holds a rule's counters. It is stored separately so that counting a delivery does not copy the rule.
 type countedRule struct {
 	RuleKey
 	RuleCounters
@@ -44,7 +44,7 @@ func (s *State) MatchTarget(e fsm.Entry, ref target.Ref, event *target.Event) ta
 		event.Parsed = parsed
 	}
 	parsed.StateVersion = e.Version()
-	if pattern == nil { // an occurrence of its schedule
+	if pattern == nil { // a redriven scheduled event, which needs no pattern match
 		return found.rule.transform(found.target, parsed, event.IngestedAt)
 	}
 	matched, steps, failure := parsed.Match(pattern)
@@ -59,7 +59,7 @@ func (s *State) MatchTarget(e fsm.Entry, ref target.Ref, event *target.Event) ta
 	return m
 }
 
-// transform returns what one of the rule's targets gets for an event.
+// transform builds the body that target t receives for an event.
 func (r *Rule) transform(t *Target, event *eventrule.Event, ingestedAt clustertime.Time) target.Match {
 	if t.input == nil {
 		return target.Match{Matched: true}
@@ -90,5 +90,5 @@ func (s *State) countersOf(key RuleKey) RuleCounters {
 	return c.RuleCounters
 }
 
-// TargetDrained implements fsm.TopicOwner. The targets of rules are not transient.
+// TargetDrained implements fsm.TopicOwner. It returns false, because idle rule targets keep their subscriptions.
 func (*State) TargetDrained(fsm.Entry, target.Ref) bool { return false }

@@ -1,9 +1,9 @@
-// Package events is the replicated state of EventBridge: event buses, rules, targets and the timers
-// of scheduled rules. It is pure.
+// Package events is the replicated state of EventBridge: event buses, rules, targets and the timers of scheduled rules.
+// It is deterministic and does no I/O.
 //
-// Package sns delivers. A bus is one of its internal topics, and a target is a subscription of that
-// topic. During a fan-out, sns asks this package whether an event matches a target's rule, and with
-// what body it is sent, so PutEvents is no command of this package.
+// Package sns delivers the events: each bus is an internal SNS topic, and each target is a subscription to that topic.
+// During a fan-out, sns calls this package to match an event against a target's rule and to build the body. This
+// package therefore has no PutEvents command.
 //
 // Package eventsapi validates a configuration before proposing it.
 package events

@@ -1,14 +1,14 @@
 package events
 
-// Error is the error of a command.
+// Error is the error returned by a failed command.
 type Error struct{ Code string }
 
-// The codes of errors. They are stored, so they never change.
+// Error codes. They are persisted, so their values must never change.
 const (
 	BusNotFound    = "BusNotFound"
 	RuleNotFound   = "RuleNotFound"
 	BusExists      = "BusExists"
-	IsDefaultBus   = "IsDefaultBus" // which cannot be deleted
+	IsDefaultBus   = "IsDefaultBus" // the default bus cannot be deleted
 	BusHasRules    = "BusHasRules"
 	RuleHasTargets = "RuleHasTargets"
 	TooManyBuses   = "TooManyBuses"

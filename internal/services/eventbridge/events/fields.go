@@ -28,7 +28,7 @@ func busConfigFields(f *fields.Walk, c BusConfig) BusConfig {
 	return BusConfig{f.Text(c.Description), f.Text(c.KMSKey), f.Text(c.DeadLetterARN), f.Text(c.LogDetail), f.Text(c.LogLevel)}
 }
 
-// storedBusFields adds what only a snapshot has.
+// storedBusFields is the snapshot codec of a Bus: busFields plus the missed-occurrence statistics.
 func storedBusFields(f *fields.Walk, b Bus) Bus {
 	if b = busFields(f, b); f.Since(missedVersion) {
 		b.Missed, b.LastMiss = f.U64(b.Missed), b.LastMiss.Walk(f)
@@ -36,7 +36,7 @@ func storedBusFields(f *fields.Walk, b Bus) Bus {
 	return b
 }
 
-// busFields omits the number of rules, which a restore counts.
+// busFields encodes or decodes a Bus, except for its rule count, which is recomputed on restore.
 func busFields(f *fields.Walk, b Bus) Bus {
 	b.BusKey = busKeyFields(f, b.BusKey)
 	b.BusConfig = busConfigFields(f, b.BusConfig)
@@ -60,7 +60,7 @@ func targetConfigFields(f *fields.Walk, c TargetConfig) TargetConfig {
 	return c
 }
 
-// ruleFields omits what is compiled, and the counters.
+// ruleFields encodes or decodes a Rule, except for its counters and its compiled pattern and inputs.
 func ruleFields(f *fields.Walk, r Rule) Rule {
 	r.RuleKey = ruleKeyFields(f, r.RuleKey)
 	r.RuleConfig = ruleConfigFields(f, r.RuleConfig)

@@ -11,25 +11,25 @@ import (
 	"holdfast.internal/sns"
 )
 
-// An event is matched against a rule as the rule was when the bus accepted the event. Otherwise,
-// disabling a rule or changing its pattern would drop acknowledged events without a trace, whenever
-// their fan-out spans several log entries. Such a change therefore keeps the former pattern, until
-// ticks find that the bus has finished those events.
+// An event is matched against the rule as it was when the bus accepted the event. Otherwise, disabling a rule or
+// changing its pattern would silently drop acknowledged events whose fan-out spans several log entries. Such a change
+// therefore keeps the former pattern until a tick finds that the bus has finished those events.
 
 const (
 	// formerVersion is the state version from which former patterns are kept.
 	formerVersion = 6
 
 	forgetInterval = 5 * time.Second
-	// forgottenPerTick bounds the work of a tick.
+	// forgottenPerTick is the maximum number of former patterns that one tick removes.
 	forgottenPerTick = 1000
 )
 
-// formerPattern applies to the events of a rule after those of its previous formerPattern, up to lastEvent.
+// formerPattern is a rule's replaced pattern. It applies to the events numbered up to lastEvent that no older
+// formerPattern of the same rule covers.
 type formerPattern struct {
 	RuleKey
-	lastEvent uint64 // a target.Event.Number
-	text      string // empty if the rule matched nothing
+	lastEvent uint64 // target.Event.Number of the last event that this pattern applies to
+	text      string // empty if the rule was disabled or had no pattern
 	pattern   *sns.EventPattern
 }
 
@@ -45,7 +45,7 @@ func (p formerPattern) amount() usage.Amount {
 	return a
 }
 
-// activePattern returns the pattern against which the rule matches new events, if it matches any.
+// activePattern returns the pattern that new events are matched against, or nil if the rule is disabled or has none.
 func (r *Rule) activePattern() (text string, pattern *sns.EventPattern) {
 	if !r.Enabled() {
 		return "", nil
@@ -71,7 +71,7 @@ func (s *State) findFormer(key RuleKey, event uint64) (formerPattern, bool) {
 	return formerPattern{}, false
 }
 
-// keepFormerPattern precedes the replacement of a rule by next.
+// keepFormerPattern saves a rule's current pattern for its unfinished events. Call it before next replaces the rule.
 func (s *State) keepFormerPattern(e fsm.Entry, next *Rule) {
 	old := s.findRule(next.RuleKey)
 	if e.Version() < formerVersion || old == nil || len(old.Targets) == 0 {
@@ -102,14 +102,14 @@ func (s *State) removeFormer(p formerPattern) {
 	s.usage.Add(p.Bus.Account, kindRules, p.amount().Times(-1))
 }
 
-// forgetFormerPatterns removes those of a deleted rule.
+// forgetFormerPatterns removes all former patterns of a deleted rule.
 func (s *State) forgetFormerPatterns(key RuleKey) {
 	for p, ok := s.findFormer(key, 0); ok; p, ok = s.findFormer(key, 0) {
 		s.removeFormer(p)
 	}
 }
 
-// Tick forgets the former patterns whose events are finished. A worker fires the timers.
+// Tick removes the former patterns whose events have all finished. Scheduled rules are fired by a worker, not by Tick.
 func (s *State) Tick(e fsm.Entry) {
 	if s.former.Len() == 0 || e.Now() < s.forgetAt {
 		return

@@ -19,7 +19,7 @@ type (
 		Account string
 		Range
 	}
-	// BusPage omits tags.
+	// BusPage is the result of ListBuses. It omits tags.
 	BusPage struct {
 		Buses []Bus
 		More  bool
@@ -28,10 +28,10 @@ type (
 	// ListRules is a read that returns a RulePage of a bus's rules.
 	ListRules struct {
 		Bus       BusKey
-		TargetARN string // unless it is empty, only the rules with such a target
+		TargetARN string // if set, selects only the rules that have a target with this ARN
 		Range
 	}
-	// RulePage omits tags and targets, which could add megabytes.
+	// RulePage is the result of ListRules. It omits tags and targets, which could add megabytes.
 	RulePage struct {
 		Rules []Rule
 		More  bool
@@ -44,7 +44,7 @@ type Range struct {
 	Limit         int
 }
 
-// maxPagePatterns ends a page early, once its patterns have this many bytes.
+// maxPagePatterns is the total size of rule patterns, in bytes, at which a page ends early.
 const maxPagePatterns = 256 << 10
 
 // Read implements fsm.State.

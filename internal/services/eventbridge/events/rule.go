@@ -17,7 +17,7 @@ type RuleKey struct {
 	Name string
 }
 
-// ARN returns the ARN of the rule, which does not name the default bus.
+// ARN returns the ARN of the rule. For a rule on the default bus, the ARN omits the bus name.
 func (k RuleKey) ARN(scope arns.Scope) string {
 	if k.Bus.Name == DefaultBus {
 		return arn(scope, k.Bus.Account, "rule/"+k.Name)
@@ -30,7 +30,7 @@ func (k RuleKey) ResourceID() fsm.ResourceID {
 	return fsm.ResourceID{Type: RuleType, Account: k.Bus.Account, Name: k.Bus.Name + "/" + k.Name}
 }
 
-// ruleKeyOf is the inverse of RuleKey.ResourceID. The name of a rule has no slash.
+// ruleKeyOf is the inverse of RuleKey.ResourceID. It relies on rule names containing no slash.
 func ruleKeyOf(id fsm.ResourceID) RuleKey {
 	i := strings.LastIndexByte(id.Name, '/')
 	return RuleKey{BusKey{id.Account, id.Name[:max(i, 0)]}, id.Name[i+1:]}
@@ -40,10 +40,10 @@ func (k RuleKey) compare(other RuleKey) int {
 	return cmp.Or(k.Bus.compare(other.Bus), cmp.Compare(k.Name, other.Name))
 }
 
-// RuleState says whether a rule is enabled.
+// RuleState specifies whether a rule is enabled.
 type RuleState string
 
-// The states of a rule. There are no CloudTrail events, so the last one has the effect of Enabled.
+// The states of a rule. Holdfast has no CloudTrail events, so EnabledWithCloudTrail behaves like Enabled.
 const (
 	Enabled               RuleState = "ENABLED"
 	Disabled              RuleState = "DISABLED"
@@ -52,10 +52,10 @@ const (
 
 // RuleConfig is the part of a rule that PutRule replaces.
 type RuleConfig struct {
-	Pattern, Schedule string // at least one is not empty
+	Pattern, Schedule string // at least one of the two is set
 	State             RuleState
 	Description       string
-	RoleARN           string // has no effect
+	RoleARN           string // stored and returned, but has no effect
 }
 
 // Rule is a rule with its targets. Its slices are shared with the state, and must not be changed.
@@ -68,12 +68,12 @@ type Rule struct {
 	Created clustertime.Time
 	arn     string // constant, because the region cannot change while the rule exists
 
-	// Due is a lower bound of the next occurrence, if TimerRunning. See timer.Timer.
+	// Due is a lower bound on the time of the next occurrence. It is valid only if TimerRunning; see timer.Timer.
 	Due      clustertime.Time
-	wake     clustertime.Time // later than Due if the occurrence was postponed
-	revision uint64           // of the timer: the index of the entry that started it
+	wake     clustertime.Time // when to try firing; later than Due if the occurrence was postponed
+	revision uint64           // timer revision: the index of the log entry that started the timer
 
-	Counters RuleCounters // set only by the function Rules
+	Counters RuleCounters // populated only in the results of the Rules function
 
 	pattern *sns.EventPattern
 }
@@ -81,7 +81,7 @@ type Rule struct {
 // Enabled reports whether the rule matches events and follows its schedule.
 func (r Rule) Enabled() bool { return r.State != Disabled }
 
-// CompiledPattern returns nil if the rule has no pattern, or is the result of a command.
+// CompiledPattern returns the parsed pattern, or nil if the rule has none or was decoded from a command result.
 func (r Rule) CompiledPattern() *sns.EventPattern { return r.pattern }
 
 func (r *Rule) compile() (err error) {
@@ -96,7 +96,7 @@ func (r *Rule) compile() (err error) {
 func (r *Rule) configure(e fsm.Entry, c RuleConfig) {
 	if c.Schedule != r.Schedule || !r.Enabled() {
 		from := e.Now()
-		if r.revision != 0 { // an occurrence may have fired in this millisecond
+		if r.revision != 0 { // start 1 ms later, because an occurrence may already have fired in this millisecond
 			from++
 		}
 		r.startTimer(e, from)
@@ -105,7 +105,7 @@ func (r *Rule) configure(e fsm.Entry, c RuleConfig) {
 }
 
 type (
-	// PutRule creates a rule, or replaces its configuration. As in AWS, only a new rule gets the tags.
+	// PutRule creates a rule, or replaces its configuration. As in AWS, Tags is ignored if the rule already exists.
 	PutRule struct {
 		RuleKey
 		Config RuleConfig

@@ -15,7 +15,7 @@ const (
 	RuleType fsm.ResourceType = 5
 )
 
-// Service is the state machine part of the service.
+// Service registers EventBridge's commands, results and state with the replicated state machine.
 var Service = &fsm.Service{
 	Name:  Name,
 	Since: 5,

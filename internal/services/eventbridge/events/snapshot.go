@@ -35,7 +35,7 @@ func restore(section []byte, version uint32) (fsm.State, error) {
 	return s, f.End()
 }
 
-// walk writes the snapshot, or reads one into an empty state.
+// walk encodes the snapshot or, if f is reading, decodes a snapshot into the empty State into.
 func (s *snapshot) walk(f *fields.Walk, into *State) {
 	fields.Stream(f, s.buses.Len(), s.buses.All, func(b Bus) Bus { return storedBusFields(f, b) }, func(b Bus) { into.addBus(b) })
 	fields.Stream(f, s.rules.Len(), s.rules.All, func(r *Rule) *Rule {

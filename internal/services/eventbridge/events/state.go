@@ -16,12 +16,12 @@ import (
 type State struct {
 	buses    sorted.List[Bus]
 	rules    sorted.List[*Rule]
-	counters sorted.List[countedRule] // only of rules that have been invoked
+	counters sorted.List[countedRule] // has entries only for rules that have been invoked
 	former   sorted.List[formerPattern]
-	forgetAt clustertime.Time // when a tick next looks at former
+	forgetAt clustertime.Time // when Tick next checks for former patterns to remove
 
-	// These are derived from the rules, and are never iterated if they are maps.
-	timers  sorted.List[*Rule] // the running ones, by wake time
+	// These fields are derived from the rules. The maps are never iterated, so that apply stays deterministic.
+	timers  sorted.List[*Rule] // rules with a running timer, sorted by wake time
 	targets map[sns.SubscriptionID]ruleTarget
 	usage   usage.Ledger
 }
@@ -45,7 +45,7 @@ func newState() *State {
 func compareBuses(a, b Bus) int   { return a.compare(b.BusKey) }
 func compareRules(a, b *Rule) int { return a.compare(b.RuleKey) }
 
-// storeRule adds or replaces a rule of an existing bus. The rule must not change afterward.
+// storeRule adds or replaces a rule on an existing bus. The caller must not modify r afterward.
 func (s *State) storeRule(r *Rule) {
 	if old := s.findRule(r.RuleKey); old != nil {
 		s.unindex(old)
@@ -118,12 +118,12 @@ func (s *State) Apply(e fsm.Entry, command any, bodies [][]byte) (any, error) {
 	return s.Read(e.Now(), command)
 }
 
-// Recover disables the rule whose firing has panicked, which would otherwise block all other timers.
-// The other commands change the state only in their last step.
+// Recover disables the rule whose firing panicked, which would otherwise block all other timers. Other commands need no
+// recovery, because they change the state only in their last step.
 func (s *State) Recover(e fsm.Entry, command any, _ [][]byte) fsm.ResourceID {
 	c, _ := command.(Fire)
 	for _, f := range c.Firings {
-		if s.ruleToFire(f, e.Now()) != nil { // the firings before it are no longer current
+		if s.ruleToFire(f, e.Now()) != nil { // earlier firings are already applied, so the first pending firing panicked
 			s.Disable(e, f.ID)
 			return f.ID
 		}
@@ -131,7 +131,7 @@ func (s *State) Recover(e fsm.Entry, command any, _ [][]byte) fsm.ResourceID {
 	return fsm.ResourceID{}
 }
 
-// SkipIdentifiers does nothing, because no identifier comes from a counter.
+// SkipIdentifiers does nothing, because this service derives no identifiers from a counter.
 func (*State) SkipIdentifiers(uint64) {}
 
 // Resource implements fsm.State.

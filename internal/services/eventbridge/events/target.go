@@ -11,24 +11,24 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TargetConfig is a target as PutTargets gives it.
+// TargetConfig is a target's configuration, as supplied to PutTargets.
 type TargetConfig struct {
 	ID      string
-	RoleARN string // its only effect is on Spec.CheckPolicy
+	RoleARN string // only affects Spec.CheckPolicy, which is set if there is no role
 	target.Spec
-	HasMaxRetries, HasMaxAge bool // the request has given these members of Spec
+	HasMaxRetries, HasMaxAge bool // whether the request set Spec.MaxRetries and Spec.MaxAgeSeconds explicitly
 	Input                    eventrule.InputConfig
 }
 
-// Target is a target of a rule. In the result of a command, it has only its TargetConfig.
+// Target is a target of a rule. When it is decoded from a command result, only TargetConfig is set.
 type Target struct {
 	TargetConfig
-	Subscription sns.SubscriptionID // in the topic of the bus; the same whenever the rule has a target with this ID
+	Subscription sns.SubscriptionID // subscription to the bus's topic; derived from the rule and target ID, so it is stable
 
 	input *eventrule.Input
 }
 
-// CompiledInput returns nil if the target gets the whole event.
+// CompiledInput returns the target's input transformation, or nil if the target receives the whole event.
 func (t Target) CompiledInput() *eventrule.Input { return t.input }
 
 func newTarget(rule RuleKey, c TargetConfig) (Target, error) {
@@ -36,13 +36,13 @@ func newTarget(rule RuleKey, c TargetConfig) (Target, error) {
 	return Target{c, sns.SubscriptionID(target.NewID(rule.Bus.Account, rule.Bus.Name, rule.Name, c.ID)), input}, err
 }
 
-// delivery returns one of the rule's targets as package sns has it.
+// delivery converts one of the rule's targets to the form that package sns uses.
 func (r Rule) delivery(t Target) target.Target {
 	return target.Target{ID: target.ID(t.Subscription), SourceARN: r.arn, Spec: t.Spec}
 }
 
 type (
-	// PutTargets adds targets to a rule, or replaces those with the same IDs. It applies all or none.
+	// PutTargets adds targets to a rule, replacing existing targets with the same IDs. It is atomic.
 	PutTargets struct {
 		RuleKey
 		Targets []TargetConfig
@@ -54,15 +54,15 @@ type (
 	}
 )
 
-// Both commands change the subscriptions first, which fails only if package sns panics. The rule is
-// then unchanged, and repeating the request completes the change.
+// putTargets and removeTargets change the subscriptions first, which fails only if package sns panics. The rule is then
+// left unchanged, and retrying the request completes the change.
 
 func (s *State) putTargets(e fsm.Entry, c PutTargets) error {
 	r, err := s.rule(c.RuleKey)
 	if err != nil {
 		return err
 	}
-	if len(r.Targets) == 0 && r.Due < e.Now() { // skip the occurrences that had no target
+	if len(r.Targets) == 0 && r.Due < e.Now() { // skip the occurrences that passed while the rule had no targets
 		r.startTimer(e, e.Now())
 	}
 	added, err := r.mergeTargets(c.Targets, !semantics.PredatesDeny(e.Version()))
@@ -84,7 +84,7 @@ func (s *State) putTargets(e fsm.Entry, c PutTargets) error {
 	return nil
 }
 
-// mergeTargets adds or replaces targets in a copy of a rule, and returns them.
+// mergeTargets adds or replaces targets in r, which must be a copy of the stored rule, and returns the new targets.
 func (r *Rule) mergeTargets(configs []TargetConfig, honorsDeny bool) (added []Target, err error) {
 	added = make([]Target, len(configs))
 	for i, config := range configs {

@@ -13,16 +13,16 @@ import (
 
 var _ timer.Owner = (*State)(nil)
 
-// Fire delivers the occurrences of scheduled rules and advances their timers, in one step.
+// Fire is the command that atomically delivers occurrences of scheduled rules and advances their timers.
 type Fire timer.Batch
 
-// TimerRunning reports whether the rule waits for an occurrence. A timer needs a target: a rate fires
-// as soon as it starts, and clients add the targets only after creating the rule.
+// TimerRunning reports whether the rule is waiting for an occurrence. The timer runs only if the rule has a target,
+// because a rate() schedule fires as soon as it starts, and clients add targets only after creating the rule.
 func (r Rule) TimerRunning() bool {
 	return r.Schedule != "" && r.Enabled() && len(r.Targets) > 0 && r.Due != clustertime.Never
 }
 
-// startTimer makes the first occurrence at or after a time the next one.
+// startTimer restarts the timer, so that it next fires on the first occurrence at or after from.
 func (r *Rule) startTimer(e fsm.Entry, from clustertime.Time) {
 	r.Due, r.wake, r.revision = from, from, e.Index()
 }
@@ -56,7 +56,7 @@ func (s *State) DueTimers(now clustertime.Time) iter.Seq[timer.Timer] {
 // FireCommand implements timer.Owner.
 func (*State) FireCommand(b timer.Batch) any { return Fire(b) }
 
-// ruleToFire returns nil if the firing is stale or early.
+// ruleToFire returns the rule that a firing refers to, or nil if the firing is stale or not yet due.
 func (s *State) ruleToFire(f timer.Firing, now clustertime.Time) *Rule {
 	r := s.findRule(ruleKeyOf(f.ID))
 	if r == nil || !r.TimerRunning() || r.revision != f.Revision || r.Due != f.Due || r.wake > now {
@@ -66,7 +66,7 @@ func (s *State) ruleToFire(f timer.Firing, now clustertime.Time) *Rule {
 }
 
 func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
-	steps := 0 // of input transformations and policies, the only work that the size of a batch does not bound
+	steps := 0 // cost of input transformations and policy checks, the only work not bounded by the batch size
 	for f, event := range timer.Batch(c).All(bodies) {
 		current := s.ruleToFire(f, e.Now())
 		if current == nil {
@@ -85,7 +85,7 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 			r.wake = timer.RetryTime(r.Due, e.Now())
 		}
 		if s.storeRule(&r); steps >= sns.MaxSteps {
-			return // the worker proposes the rest again
+			return // the timer worker will propose the remaining firings again
 		}
 	}
 }
@@ -101,7 +101,7 @@ func (s *State) countMissed(e fsm.Entry, key BusKey, missed uint64) {
 	}
 }
 
-// deliver sends an event to all targets. It sends to none if one of them lacks capacity.
+// deliver sends an event to all of the rule's targets, or to none if any target lacks capacity.
 func (r *Rule) deliver(e fsm.Entry, event []byte) (accepted bool, steps int) {
 	command, steps := r.deliveryOf(event, e.Now())
 	bodies := make([][]byte, len(command.Entries))
@@ -109,11 +109,11 @@ func (r *Rule) deliver(e fsm.Entry, event []byte) (accepted bool, steps int) {
 		bodies[i] = entry.Body
 	}
 	_, err := e.Apply(command, bodies...)
-	// After any other error, which is a panic, some targets may have the event already.
+	// Any other error comes from a panic. Treat the event as accepted, because some targets may already have it.
 	return !timer.LacksCapacity(err), steps
 }
 
-// deliveryOf returns what the rule's targets get for an occurrence, and the steps of transforming it.
+// deliveryOf returns the command that sends a scheduled event to the rule's targets, and the cost of their inputs.
 func (r *Rule) deliveryOf(event []byte, now clustertime.Time) (command sns.DeliverToTargets, steps int) {
 	parsed := eventrule.NewEvent(string(event))
 	command.Topic = r.Bus.Topic()

@@ -7,11 +7,11 @@ import (
 
 var (
 	kindBuses = &usage.Kind{Name: "event buses", Class: usage.Definitions}
-	kindRules = &usage.Kind{Name: "rules", Class: usage.Definitions} // with their targets and former patterns
+	kindRules = &usage.Kind{Name: "rules", Class: usage.Definitions} // includes the rules' targets and former patterns
 )
 
-// The estimated bytes of each part besides its texts. A bus includes its internal topic, and a
-// target its subscription.
+// Estimated memory per object in bytes, excluding its strings. A bus includes its internal topic, and a target includes
+// its subscription.
 const (
 	busOverhead    = 1500
 	ruleOverhead   = 512
@@ -27,8 +27,8 @@ func (b Bus) amount() usage.Amount {
 
 func (r *Rule) amount() usage.Amount { return usage.Amount{Count: 1, Memory: r.memory()} }
 
-// memory estimates the bytes that a rule takes, identically on every replica. The other limits are
-// no useful bound, because a compiled pattern can take a hundred times the length of its text.
+// memory estimates a rule's size in bytes, identically on every replica. The other limits do not bound memory usefully,
+// because a compiled pattern can be a hundred times larger than its text.
 func (r *Rule) memory() int {
 	n := ruleOverhead + len(r.Bus.Name) + len(r.Name) + len(r.Pattern) + len(r.Schedule) + len(r.Description) + len(r.RoleARN) + fsm.TagsMemory(r.Tags)
 	if r.pattern != nil {
@@ -58,7 +58,7 @@ func (s *State) Growth(command any) (growth usage.Amount, isUpdate bool) {
 	return growth, false
 }
 
-// growthOf tries a change on a copy of a rule.
+// growthOf applies change to a copy of a rule, and returns the resulting difference in usage.
 func (s *State) growthOf(key RuleKey, change func(*Rule) error) (growth usage.Amount, isUpdate bool) {
 	old := s.findRule(key)
 	if old == nil {
@@ -71,7 +71,7 @@ func (s *State) growthOf(key RuleKey, change func(*Rule) error) (growth usage.Am
 	return next.amount().Minus(old.amount()), true
 }
 
-// checkMemory reports whether the account has enough memory left to store r.
+// checkMemory returns a TooMuchMemory error if storing r would take the account over MaxMemory.
 func (s *State) checkMemory(r *Rule) error {
 	total := s.usage.Of(r.Bus.Account, kindRules).Memory + r.memory()
 	if old := s.findRule(r.RuleKey); old != nil {

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/internal/raftfsm/fsm"
 )
 
-// The buses, rules and targets that this file returns may be kept beyond the view.
+// The buses, rules and targets returned by this file's functions stay valid after the view ends.
 
 func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, newState) }
 

@@ -12,16 +12,16 @@ import (
 )
 
 const (
-	// dryRunID stands for the ID that PutEvents would assign.
+	// dryRunID is a placeholder for the event ID that PutEvents would assign.
 	dryRunID = "00000000-0000-0000-0000-000000000000"
-	// maxMatchText ends a page early, because each target's body can have a megabyte.
+	// maxMatchText is the total size of target bodies at which a page ends early. A single body can be a megabyte.
 	maxMatchText = 1 << 20
 
 	withheldBody = "(the body requires the events:ListTargetsByRule permission)"
 	failed       = "failed"
 )
 
-// match is a dry run of PutEvents on a page of rules. Patterns and inputs run outside the lock.
+// match performs a dry run of PutEvents on a page of rules. Patterns and inputs are evaluated outside the state lock.
 func (s *service) match(w http.ResponseWriter, r *http.Request) {
 	var entry Event
 	if err := s.port.Decode(r, &entry); err != nil {
@@ -105,7 +105,7 @@ func (d *dryRun) tryRule(rule *inspectedRule) RuleMatch {
 	return m
 }
 
-// tryTarget takes the failure of the rule's pattern, which fails the delivery to every target.
+// tryTarget predicts the delivery to the rule's i-th target. A non-nil failure from the pattern fails every target.
 func (d *dryRun) tryTarget(rule *inspectedRule, i int, failure *eventrule.Failure) TargetMatch {
 	t, condition := rule.Targets[i], rule.conditions[i].Describe(d.port, d.request)
 	m := TargetMatch{ID: t.ID, ARN: t.ARN, Outcome: "delivered"}

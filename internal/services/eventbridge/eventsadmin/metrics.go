@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/targetadmin"
 )
 
-// other labels the sum of the buses beyond Scrape.Limit, as in the metrics of queues.
+// other is the bus label of the series that sums all buses beyond Scrape.Limit, as in the queue metrics.
 const other = "~other"
 
 type busMetric struct {
@@ -36,7 +36,8 @@ var busMetrics = []busMetric{
 	{describe("unfinished", "Accepted events that have not reached all targets yet."), prometheus.GaugeValue, func(b *bus) uint64 { return uint64(b.stats.Waiting) }},
 }
 
-// collect selects by name and not by traffic, so that counters stay in the same series.
+// collect emits the Prometheus metrics of buses. The buses that get their own series are chosen by name, not by
+// traffic, so that counts do not move between series.
 func (s *service) collect(out chan<- prometheus.Metric, scrape adminapi.Scrape) {
 	if !scrape.Leader {
 		return
@@ -66,8 +67,8 @@ var ruleSchema = &metricstore.Schema{
 	},
 }
 
-// Metrics returns the CloudWatch metrics of rules. As in AWS, a rule has them from its first
-// invocation, and those of the default bus have no dimension EventBusName.
+// Metrics returns the CloudWatch metrics of rules. As in AWS, a rule's metrics appear at its first invocation, and
+// rules on the default bus have no EventBusName dimension.
 func Metrics() metricrecorder.Part {
 	return metricrecorder.Part{Sources: []metricrecorder.Source{{Schema: ruleSchema, Read: readRules}}}
 }

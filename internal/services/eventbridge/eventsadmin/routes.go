@@ -41,7 +41,7 @@ func describeBus(b bus) Bus {
 	}
 }
 
-// requestedBus returns the bus that a request names. If there is none, it has responded.
+// requestedBus returns the bus that a request names. If the bus does not exist, it writes a 404 response.
 func (s *service) requestedBus(w http.ResponseWriter, r *http.Request) (b bus, found bool) {
 	b.BusKey = busKey(r)
 	s.node.View(func(v raftfsm.View) {

@@ -1,7 +1,7 @@
-// Package eventsadmin shows event buses, rules and targets to operators: it has their routes on the
-// admin port, their Prometheus and CloudWatch metrics, and the facts of their findings.
+// Package eventsadmin exposes event buses, rules and targets to operators through admin API routes and Prometheus and
+// CloudWatch metrics. It also collects the data from which their findings are derived.
 //
-// All of that is replicated, so any node reads it locally.
+// All of this state is replicated, so any node reads it locally.
 package eventsadmin
 
 import (
@@ -28,7 +28,7 @@ type service struct {
 	port adminapi.Port
 }
 
-// New returns the admin part of EventBridge.
+// New returns EventBridge's part of the admin API.
 func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	s := &service{node, port}
 	matchers := adminapi.Readers(queryBus)
@@ -40,7 +40,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 		}
 	}
 	return adminapi.Part{
-		// The name of a bus is in the query, because names such as ".." do not survive in a path.
+		// The bus name is a query parameter, because a name such as ".." cannot be passed in a URL path.
 		Routes: []adminapi.Route{
 			adminapi.NewRoute("GET /buses", "ListEventBuses", adminapi.Readers(adminapi.QueryAccount), port.WhenReady(s.listBuses)),
 			adminapi.NewRoute("GET /rules/{account}", "ListRules", adminapi.Readers(queryBus), port.WhenReady(s.listRules)),
@@ -92,14 +92,13 @@ func (s *service) findARN(text string) (found *policy.Resource) {
 	return found
 }
 
-// bus is an event bus with its counters.
 type bus struct {
 	events.Bus
 	stats target.Stats
 }
 
-// allBuses returns the buses by account and name. Of the default buses, it has those that are in use,
-// and that of the cluster's account.
+// allBuses returns all buses, sorted by account and name. A default bus is included only if it is in use or belongs to
+// the cluster's own account.
 func allBuses(n targetadmin.Viewer) []bus {
 	found := map[events.BusKey]bus{}
 	n.View(func(v raftfsm.View) {
@@ -121,7 +120,8 @@ func allBuses(n targetadmin.Viewer) []bus {
 	return all
 }
 
-// scanRules reads the rules of a bus whose names have a prefix and follow a cursor.
+// scanRules yields the result of read for each rule on the bus whose name starts with prefix and sorts later than
+// after.
 func scanRules[R any](n targetadmin.Viewer, bus events.BusKey, prefix, after string, read func(raftfsm.View, events.Rule) R) iter.Seq[R] {
 	from := func(v raftfsm.View, first events.Rule) iter.Seq[events.Rule] {
 		return targetadmin.While(events.Rules(v, first.RuleKey), func(r events.Rule) bool { return strings.HasPrefix(r.Name, prefix) })
@@ -129,7 +129,7 @@ func scanRules[R any](n targetadmin.Viewer, bus events.BusKey, prefix, after str
 	return targetadmin.Scan(n, events.Rule{RuleKey: events.RuleKey{Bus: bus, Name: max(prefix, after+"\x00")}}, from, read)
 }
 
-// inspectedRule is a rule with the condition of each target.
+// inspectedRule is a rule together with the delivery status of each of its targets.
 type inspectedRule struct {
 	events.Rule
 	arn        string

@@ -37,7 +37,7 @@ func auditBus(in input, bus events.BusKey) audit.Resource {
 	return audit.Resource{ARN: bus.ARN(in.scope), Account: bus.Account, Type: "AWS::Events::EventBus"}
 }
 
-// auditEntries returns each bus of a PutEvents once.
+// auditEntries returns the distinct buses named by the entries of a PutEvents request.
 func auditEntries(in input) (buses []audit.Resource) {
 	entries, _ := in.entries()
 	for i := range entries {

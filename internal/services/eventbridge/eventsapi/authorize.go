@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// These functions use the readers of their actions and ignore errors, with which the action then fails.
+// These authorization rules parse requests as the handlers do, but leave validation errors to the handlers.
 
 // onSubject authorizes an action on the bus or rule that the request names.
 func onSubject(r *awsapi.Request, action string) error {
@@ -22,7 +22,7 @@ func onSubject(r *awsapi.Request, action string) error {
 	return r.AuthorizeResource(action, raftfsm.KeyOf(s.resourceID()), false)
 }
 
-// onAllBuses and onAllRules authorize a list, against the ARN that ends in event-bus/* or rule/*.
+// onAllBuses and onAllRules authorize a list operation against the ARN that ends in event-bus/* or rule/*.
 func onAllBuses(r *awsapi.Request, action string) error {
 	all := events.BusKey{Account: r.Caller.Account, Name: "*"}
 	return r.Authorize(action, &policy.Resource{ARN: all.ARN(r.Settings.ARNs()), Account: r.Caller.Account}, nil)
@@ -33,7 +33,7 @@ func onAllRules(r *awsapi.Request, action string) error {
 	return r.Authorize(action, &policy.Resource{ARN: all.ARN(r.Settings.ARNs()), Account: r.Caller.Account}, nil)
 }
 
-// mayCreate also requires events:TagResource if the request has tags.
+// mayCreate authorizes creating a bus or rule. It also requires events:TagResource if the request has tags.
 func mayCreate(r *awsapi.Request, action string) error {
 	if err := mayTag(r, action); err != nil || len(inputOf(r).Tags()) == 0 {
 		return err
@@ -66,8 +66,8 @@ func mayEnableRule(r *awsapi.Request, action string) error {
 	return checkFunctionTargets(r)
 }
 
-// checkFunctionTargets keeps another account from enabling a rule that got a function as a target
-// before access was enforced.
+// checkFunctionTargets prevents accounts other than the cluster's own from enabling a rule with a function target,
+// which could have been added before access control was enforced.
 func checkFunctionTargets(r *awsapi.Request) error {
 	s, err := inputOf(r).subject()
 	if err != nil || r.Caller.Account == r.Settings.Account {
@@ -87,12 +87,12 @@ func checkFunctionTargets(r *awsapi.Request) error {
 	return nil
 }
 
-// forwardedEvent stands for the events that a rule sends to a bus. The rule's pattern can change, so
-// they have values that no list of allowed sources or detail types contains.
+// forwardedEvent represents, for authorization, any event that a rule may send to a bus. The rule's pattern can change
+// later, so it has values that match no allowlist of sources or detail types.
 var forwardedEvent = targetapi.Event{Source: "*", DetailType: "*", Forwarded: true}
 
-// mayPutTargets also requires the right to send to each target and dead-letter queue, because
-// deliveries are not authorized for the caller.
+// mayPutTargets authorizes PutTargets. It also requires permission to send to each target and dead-letter queue,
+// because the caller's permissions are not checked at delivery time.
 func mayPutTargets(r *awsapi.Request, action string) error {
 	c, err := readPutTargets(inputOf(r))
 	if err != nil {

@@ -109,8 +109,7 @@ func describeEventBus(r *awsapi.Request) error {
 	return nil
 }
 
-// updateEventBus keeps the members that the request omits. The exception is the KMS key, whose absence
-// selects the default key in AWS.
+// updateEventBus leaves omitted members unchanged, except for the KMS key: in AWS, omitting it selects the default key.
 func updateEventBus(r *awsapi.Request) error {
 	in := inputOf(r)
 	config := readBusConfig(in)

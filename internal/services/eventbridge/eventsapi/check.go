@@ -18,10 +18,10 @@ const (
 // CheckBus validates a CreateEventBus request in JSON, as far as that is possible without a cluster.
 func CheckBus(request []byte) error { return check("CreateEventBus", request, readCreateBus) }
 
-// CheckRule does the same for a PutRule request.
+// CheckRule validates a PutRule request in JSON, as far as that is possible without a cluster.
 func CheckRule(request []byte) error { return check("PutRule", request, readPutRule) }
 
-// CheckTargets does the same for a PutTargets request.
+// CheckTargets validates a PutTargets request in JSON, as far as that is possible without a cluster.
 func CheckTargets(request []byte) error { return check("PutTargets", request, readPutTargets) }
 
 func check[T any](action string, request []byte, read func(input) (T, error)) error {

@@ -22,12 +22,12 @@ func validationError(format string, args ...any) error {
 	return errValidation.With(fmt.Sprintf(format, args...))
 }
 
-// limitExceeded adds the limit to AWS's text.
+// limitExceeded returns a LimitExceededException with AWS's message, followed by a sentence that states the limit.
 func limitExceeded(format string, limit int) *awsapi.Error {
 	return errLimitExceeded.With("The requested resource exceeds the maximum number allowed. " + fmt.Sprintf(format, limit))
 }
 
-// stateErrors has the responses to the errors of the state machine. Any other is an internal error.
+// stateErrors maps state machine error codes to API errors. An unlisted code is reported as an internal error.
 var stateErrors = map[string]*awsapi.Error{
 	events.BusNotFound:    errNotFound.With("Event bus {bus} does not exist."),
 	events.RuleNotFound:   errNotFound.With("Rule {rule} does not exist on EventBus {bus}."),

@@ -12,10 +12,10 @@ import (
 	"holdfast.internal/internal/services/eventbridge/targetapi"
 )
 
-// Maximum lengths of the API model, in characters.
+// Maximum lengths from AWS's API model, in characters.
 const (
 	maxBusName     = 256
-	maxName        = 64 // of a rule, and the ID of a target
+	maxName        = 64 // applies to rule names and target IDs
 	maxARN         = 1600
 	maxDescription = 512
 )
@@ -25,7 +25,7 @@ var (
 	namePattern    = awsshape.MustPattern(`[\.\-_A-Za-z0-9]+`)
 )
 
-// input is a request, with all that its stateless validation needs to know.
+// input is a request's members, plus the context needed to validate them without the cluster state.
 type input struct {
 	awsshape.Input
 	action  string
@@ -49,9 +49,9 @@ func (s subject) resourceID() fsm.ResourceID {
 	return s.ResourceID()
 }
 
-// subject reads the subject for an action, its authorization, its errors and its audit event, so
-// that they cannot disagree. It is zero if the action has none. The error includes that of in.Err,
-// so an action calls it after reading its other members.
+// subject returns the bus or rule that the request names, or zero if the action has none. The handler, authorization,
+// error messages and audit log all use it, so that they cannot disagree. The error includes in.Err, so handlers call
+// subject after reading their other members.
 func (in input) subject() (s subject, err error) {
 	switch in.action {
 	case "CreateEventBus", "DeleteEventBus":
@@ -80,13 +80,13 @@ func (in input) rule(member string) (events.RuleKey, error) {
 	return events.RuleKey{Bus: bus, Name: name}, err
 }
 
-// bus reads a member that has the name or the ARN of a bus.
+// bus reads a request member that holds the name or the ARN of a bus.
 func (in input) bus(member string) (events.BusKey, error) {
 	return in.busKey(in.Text(member, 1, maxARN))
 }
 
-// busKey parses the name or the ARN of a bus. An empty text names the default bus. The model's pattern
-// for an ARN does not apply, because it rejects some names that a cluster's region may have.
+// busKey parses the name or the ARN of a bus. Empty text means the default bus. The API model's ARN pattern is not
+// applied, because it rejects some region names that a cluster may use.
 func (in input) busKey(text string) (events.BusKey, error) {
 	name := cmp.Or(text, events.DefaultBus)
 	if a, isARN := arns.Parse(text); isARN && a.Service == events.Name && strings.HasPrefix(a.Resource, "event-bus/") {

@@ -13,11 +13,11 @@ import (
 	"holdfast.internal/sns"
 )
 
-// requiredMembers are those that AWS demands of the Event of TestEventPattern. The API reference also
-// lists resources, which the recorded requests of test_event_pattern succeed without.
+// requiredMembers are the members that AWS requires in the Event of TestEventPattern. The API reference also lists
+// "resources", but the requests in the AWS recording test_event_pattern succeed without it.
 var requiredMembers = []string{"id", "account", "source", "time", "region", "detail-type"}
 
-// parsedBytes is the most memory that matching takes for each byte of an event.
+// parsedBytes is the maximum memory, in bytes, that matching uses per byte of an event.
 const parsedBytes = 48
 
 func testEventPattern(r *awsapi.Request) error {

@@ -13,7 +13,7 @@ const (
 	maxToken = 2048
 )
 
-// page reads Limit and NextToken. A token is valid only for the action that has returned it.
+// page reads Limit and NextToken. A token is valid only for the action that issued it.
 func (in input) page(prefix string) (events.Range, error) {
 	page := events.Range{Prefix: prefix, Limit: cmp.Or(in.Positive("Limit", maxPage), maxPage)}
 	if token := in.Text("NextToken", 1, maxToken); token != "" {

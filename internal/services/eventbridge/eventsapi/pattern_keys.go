@@ -11,7 +11,7 @@ import (
 // events:detail-type, with which a policy restricts the events that a caller's rules can match.
 type patternKeys string
 
-// Values implements policy.Facts. It returns nil for most invalid patterns. PutRule rejects all of them.
+// Values implements policy.Facts. It does not detect every invalid pattern, which is safe because PutRule rejects them.
 func (p patternKeys) Values(key string) []string {
 	if key != "events:source" && key != "events:detail-type" || utf8.RuneCountInString(string(p)) > maxPattern {
 		return nil
@@ -22,11 +22,11 @@ func (p patternKeys) Values(key string) []string {
 	return valuesOf(string(p), strings.TrimPrefix(key, "events:"))
 }
 
-// valuesOf returns the strings that a pattern lists for a member. An operator such as prefix is
-// returned as JSON, and an alternative of $or adds the value "$or". No list of allowed values has
-// those, so a policy with such a list denies a pattern that may match more.
+// valuesOf returns the strings that a pattern lists for a member. An operator such as prefix is returned as JSON, and a
+// $or alternative adds the value "$or". No allowlist contains such values, so a policy with an allowlist denies a
+// pattern that could match more than the allowed values.
 //
-// It reads every member, because a rule also uses those whose name is repeated later.
+// It reads every occurrence of a repeated member name, because rule matching also uses the earlier occurrences.
 func valuesOf(pattern, member string) (values []string) {
 	s := jsonscan.New(pattern)
 	if t, _ := s.Next(); t.Kind != jsonscan.ObjectStart {

@@ -11,7 +11,7 @@ import (
 
 const pipesName = "pipes"
 
-// Pipes returns an API without actions, which rejects the requests of EventBridge Pipes by name.
+// Pipes returns a stub API that rejects EventBridge Pipes requests with an error explaining that Pipes is unsupported.
 func Pipes() *awsapi.Service {
 	return &awsapi.Service{
 		Name: pipesName, Actions: awsapi.Actions(pipesName, nil), Claim: claimPipes,
@@ -23,12 +23,12 @@ func Pipes() *awsapi.Service {
 }
 
 func claimPipes(h *fasthttp.RequestHeader) (*awsapi.Action, awsapi.Format) {
-	// Every request on the port comes here, so the first test is cheap.
+	// This runs for every request on the port, so start with a cheap check.
 	if uri := h.RequestURI(); !bytes.HasPrefix(uri, []byte("/v1/pipes")) && !bytes.HasPrefix(uri, []byte("/tags/")) {
 		return nil, nil
 	}
 	rest := awsapi.ClaimREST(h, pipesName, 3)
-	if rest == nil || bytes.HasPrefix(h.ContentType(), []byte("application/x-www-form-urlencoded")) { // a form is the Query protocol
+	if rest == nil || bytes.HasPrefix(h.ContentType(), []byte("application/x-www-form-urlencoded")) { // form-encoded requests belong to the Query protocol
 		return nil, nil
 	}
 	return nil, rest

@@ -14,17 +14,17 @@ import (
 
 var resultEntries = wire.List{JSON: "Entries"}
 
-// putEvents sends one command for each bus that the valid entries name.
+// putEvents proposes one command for each bus named by the valid entries.
 //
-// Until one bus has accepted its events, an error fails the request, which SDKs then retry. After that, a
-// retry would duplicate those events, so an error fails only the entries that are not accepted.
+// Until a bus has accepted its events, an error fails the whole request, which SDKs then retry. After that, a retry
+// would duplicate the accepted events, so an error fails only the entries that were not accepted.
 func putEvents(r *awsapi.Request) error {
 	entries, err := readEntries(r)
 	if err != nil {
 		return err
 	}
 	accepted := false
-	var clusterFailure *entryFailure // would probably delay and fail the remaining buses too
+	var clusterFailure *entryFailure // a cluster-wide failure; the remaining buses are skipped, as they would probably fail too
 	for i := range entries {
 		if entries[i].settled() {
 			continue
@@ -53,7 +53,7 @@ func putEvents(r *awsapi.Request) error {
 	return nil
 }
 
-// pendingOfFirstBus yields the unsettled entries for the bus of the first entry.
+// pendingOfFirstBus yields the entries for the first entry's bus that are not yet accepted or failed.
 func pendingOfFirstBus(entries []entry) iter.Seq[*entry] {
 	return func(yield func(*entry) bool) {
 		for i := range entries {
@@ -64,7 +64,7 @@ func pendingOfFirstBus(entries []entry) iter.Seq[*entry] {
 	}
 }
 
-// publish sends the unsettled entries for the bus of the first entry.
+// publish proposes the pending entries for the first entry's bus as one command.
 func publish(r *awsapi.Request, entries []entry) error {
 	c := sns.PublishEvents{Topic: entries[0].bus.Topic(), Events: make([]sns.EventEntry, 0, len(entries))}
 	bodies := make([][]byte, 0, len(entries))
@@ -75,7 +75,7 @@ func publish(r *awsapi.Request, entries []entry) error {
 	return err
 }
 
-// publishError translates the errors of package sns.
+// publishError translates errors from package sns into EventBridge API errors.
 func publishError(r *awsapi.Request, err error) error {
 	e, ok := errors.AsType[*sns.Error](err)
 	switch {
@@ -88,7 +88,7 @@ func publishError(r *awsapi.Request, err error) error {
 	return err
 }
 
-// quotaMessage describes a storage quota in the terms of EventBridge.
+// quotaMessage rewords an SNS storage quota error for EventBridge clients.
 func quotaMessage(e *sns.Error) string {
 	const result = ", so the events were not accepted. Consume or purge messages."
 	switch e.Reason {
@@ -102,7 +102,8 @@ func quotaMessage(e *sns.Error) string {
 	return words.SNS(e)
 }
 
-// failureOf uses the two codes that the API reference lists as retryable, except for a storage quota.
+// failureOf converts err to a per-entry failure. Except for an exceeded storage quota, it uses one of the two codes
+// that the API reference lists as retryable.
 func failureOf(r *awsapi.Request, err error) *entryFailure {
 	switch e := r.EntryError(err); {
 	case e.Status >= http.StatusInternalServerError:
@@ -132,7 +133,7 @@ func writeResults(out awsapi.Output, entries []entry) {
 	out.Int("FailedEntryCount", failed)
 }
 
-// mayPutEvents authorizes each entry on its bus. One that is denied fails the request.
+// mayPutEvents authorizes each entry on its bus. If any entry is denied, the whole request fails.
 func mayPutEvents(r *awsapi.Request, action string) error {
 	in := inputOf(r)
 	items, err := in.entries()

@@ -20,26 +20,26 @@ import (
 // The limits of PutEvents (EventBridge user guide, "Sending events with PutEvents").
 const (
 	maxEntries     = 10
-	maxEntriesSize = 1 << 20 // bytes: those of Source, DetailType, Detail and Resources, and timeSize for a Time
+	maxEntriesSize = 1 << 20 // total bytes of Source, DetailType, Detail and Resources, plus timeSize for each Time
 	timeSize       = 14
 
-	maxSource      = 256 // characters, as are the following
+	maxSource      = 256 // this limit and the three below are in characters
 	maxDetailType  = 128
 	maxResource    = 2048
 	maxTraceHeader = 500
 )
 
-// envelopeSize is about what an event's JSON has besides the members of its entry, in bytes.
+// envelopeSize is the approximate number of bytes that an event's JSON adds to the members of its entry.
 const envelopeSize = 256
 
-// entryInput is an entry of PutEvents, read as far as its authorization needs.
+// entryInput is a PutEvents entry, parsed only as far as authorization requires.
 type entryInput struct {
 	awsshape.Input
 	bus  events.BusKey
 	keys targetapi.Event
 }
 
-// entries reads the entries for the action, its authorization and its audit event, so that they cannot disagree.
+// entries parses the PutEvents entries. The handler, authorization and audit log all use it, so they cannot disagree.
 func (in input) entries() ([]entryInput, error) {
 	if in.Has("EndpointId") {
 		return nil, targetapi.Unsupported("EndpointId", "There are no global endpoints.")
@@ -61,7 +61,7 @@ func (in input) entries() ([]entryInput, error) {
 	return entries, in.Err()
 }
 
-// entry is an entry of PutEvents on its way to a result.
+// entry tracks one PutEvents entry until it is accepted or has failed.
 type entry struct {
 	bus         events.BusKey
 	id          sns.MessageID
@@ -98,7 +98,7 @@ func readEntries(r *awsapi.Request) ([]entry, error) {
 		}
 		var id [36]byte
 		event.ID, event.Account, event.Region = string(wire.AppendUUID(id[:0], e.id)), in.account, in.scope.Region
-		// AWS accepts such an event, and then fails to deliver it to a queue.
+		// Reject an oversized event now. AWS accepts it, and then fails to deliver it to a queue.
 		if e.json = event.Append(r.Buffer(envelopeSize + size)); len(e.json) > target.MaxBodySize {
 			e.failure = invalidArgument("Detail", "The event is larger than %d bytes, including its metadata.", target.MaxBodySize)
 		}
@@ -130,7 +130,7 @@ func checkEvent(e *eventformat.Event, traceHeader string) *entryFailure {
 		return failure
 	}
 	switch {
-	case strings.HasPrefix(e.Source, "aws."): // so that nobody can forge a Scheduled Event
+	case strings.HasPrefix(e.Source, "aws."): // prevents clients from forging a Scheduled Event
 		return &entryFailure{"NotAuthorizedForSourceException", "Not authorized for the source."}
 	case !eventformat.ValidDetail(e.Detail):
 		return &entryFailure{"MalformedDetail", "Detail is malformed."}

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Maximum lengths of the API model, in characters.
+// Maximum lengths from AWS's API model, in characters.
 const (
 	maxPattern  = 4096
 	maxSchedule = 256
@@ -38,7 +38,6 @@ func readPutRule(in input) (events.PutRule, error) {
 	return events.PutRule{RuleKey: s.RuleKey, Config: config, Tags: tags}, err
 }
 
-// checkTriggers validates the pattern and the schedule of a rule.
 func checkTriggers(bus events.BusKey, c events.RuleConfig) error {
 	switch {
 	case c.Pattern == "" && c.Schedule == "":
@@ -141,7 +140,7 @@ func listRuleNamesByTarget(r *awsapi.Request) error {
 	return nil
 }
 
-// rulePage returns a page of rules, and writes the token for the next.
+// rulePage returns a page of rules, and writes NextToken to the response if there are more.
 func rulePage(r *awsapi.Request, in input, prefix, targetARN string) ([]events.Rule, error) {
 	wanted, pageErr := in.page(prefix)
 	s, err := in.subject()

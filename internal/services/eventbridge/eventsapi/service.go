@@ -35,7 +35,7 @@ var actions = []awsapi.Action{
 	{Name: "ListTagsForResource", Rule: onSubject, Run: listTagsForResource, Output: true},
 }
 
-// Service returns the API.
+// Service returns the EventBridge API.
 func Service() *awsapi.Service {
 	return &awsapi.Service{
 		Name: events.Name, Actions: awsapi.Actions(events.Name, slices.Concat(actions, unsupportedActions())),

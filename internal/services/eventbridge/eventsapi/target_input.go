@@ -10,13 +10,13 @@ import (
 	"holdfast.internal/internal/services/eventbridge/eventrule"
 )
 
-// Maximum lengths of the API model, in characters.
+// Maximum lengths from AWS's API model, in characters.
 const (
 	maxInput = 8192
 	maxPath  = 256
 )
 
-// readInput reads and validates what a target gets instead of the event.
+// readInput reads and validates a target's Input, InputPath or InputTransformer.
 func readInput(item awsshape.Input, targetID string) (eventrule.InputConfig, error) {
 	var given []eventrule.InputConfig
 	if item.Has("Input") {

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/targetapi"
 )
 
-// Limits of the API model.
+// Limits from AWS's API model.
 const (
 	maxTargetsInRequest = 100
 	maxGroupID          = 100
@@ -40,15 +40,15 @@ func readPutTargets(in input) (events.PutTargets, error) {
 	return c, cmp.Or(in.Err(), err)
 }
 
-// requireItems requires a list that is not empty. A list that is too long is read as empty, and is
-// a violation already.
+// requireItems records a validation error if a list is absent or empty. A list that is too long also reads as empty,
+// but has already recorded its own error.
 func requireItems(in input, member string, items int) {
 	if in.Require(member); items == 0 && in.Err() == nil {
 		in.Violate(member, "[]", "have length greater than or equal to 1")
 	}
 }
 
-// readTarget reads one of the request's targets. A violation, which in.Err reports, precedes its error.
+// readTarget reads one of the request's targets. An error from in.Err takes precedence over the returned error.
 func readTarget(in input, item awsshape.Input) (events.TargetConfig, error) {
 	item.Require("Id", "Arn")
 	t := events.TargetConfig{ID: item.Matching("Id", 1, maxName, namePattern), RoleARN: item.Text("RoleArn", 1, maxARN)}
@@ -148,7 +148,7 @@ func listTargetsByRule(r *awsapi.Request) error {
 	return nil
 }
 
-// writeTarget writes only what the request has given. Terraform would see a default as a difference.
+// writeTarget omits the members that the client did not set, because Terraform would report defaults as drift.
 func writeTarget(out awsshape.Output, t events.TargetConfig) {
 	out.Text("Id", t.ID)
 	out.Text("Arn", t.ARN)

@@ -13,7 +13,7 @@ const (
 	otherAccountHint = "Target a topic that the other account subscribes to."
 )
 
-// unsupportedOperations are the other operations of EventBridge's API model, by their hint.
+// unsupportedOperations lists the EventBridge operations that Holdfast lacks, keyed by the hint in their error message.
 var unsupportedOperations = map[string][]string{
 	httpHint: {
 		"CreateApiDestination", "DeleteApiDestination", "DescribeApiDestination", "ListApiDestinations", "UpdateApiDestination",
@@ -41,7 +41,7 @@ func unsupportedActions() (list []awsapi.Action) {
 	return list
 }
 
-// unsupportedParameters are the members of a target for destinations that Holdfast does not have.
+// unsupportedParameters are the target members that configure destination types that Holdfast does not support.
 var unsupportedParameters = []struct{ name, hint string }{
 	{"HttpParameters", httpHint},
 	{name: "AppSyncParameters"},

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// The commands that change the state. None has a result.
+// The commands that change the state. None of them returns a result.
 type (
 	// CreateGroup creates a group.
 	CreateGroup struct {
@@ -14,8 +14,8 @@ type (
 		Token Token
 		Tags  []policy.Tag
 	}
-	// DeleteGroup deletes a group with its pending deliveries. Its schedules stop firing at once,
-	// and ticks remove them if there are many.
+	// DeleteGroup deletes a group and its pending deliveries. The group's schedules stop firing immediately; if there
+	// are many, later ticks remove them in batches.
 	DeleteGroup struct {
 		GroupKey
 		Token Token
@@ -26,16 +26,16 @@ type (
 		Set    []policy.Tag
 		Remove []string
 	}
-	// PutSchedule creates a schedule, or replaces its definition. Its one body has the Details.
+	// PutSchedule creates a schedule, or replaces its definition. The command's single body holds the encoded Details.
 	PutSchedule struct {
 		Key
 		Update bool
 		Token  Token // unused in an update, which is idempotent
 		Config
 		Enabled bool
-		Size    int // of the body, for admission
-		// First is the first occurrence at or after PlannedAt, which is the proposer's estimate of
-		// cluster time. Both may be 0, which leaves it to the leader to find that occurrence.
+		Size    int // size of the body in bytes, for admission control
+		// First is the first occurrence at or after PlannedAt, which is the proposer's estimate of cluster time. If
+		// both are 0, the leader computes the first occurrence.
 		PlannedAt, First clustertime.Time
 	}
 	// DeleteSchedule deletes a schedule with its pending deliveries.
@@ -43,16 +43,16 @@ type (
 		Key
 		Token Token
 	}
-	// Fire applies the firings that are current, and ignores the others.
+	// Fire applies a batch of timer firings, ignoring any that are stale or not yet due.
 	Fire timer.Batch
 	// ResumeSchedules resumes the schedules that a restore has paused.
 	ResumeSchedules struct{}
 )
 
-// Error is the error of a command.
+// Error is the error returned by a failed command.
 type Error struct{ Code string }
 
-// The codes of errors. They are stored, so they never change.
+// Error codes. They are persisted, so their values must never change.
 const (
 	ScheduleNotFound = "ScheduleNotFound"
 	ScheduleExists   = "ScheduleExists"

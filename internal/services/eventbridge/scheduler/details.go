@@ -5,19 +5,19 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Details are the part of a schedule's definition that apply does not need. They are kept in the body store.
+// Details are the parts of a schedule's definition that Apply does not need. They are kept in the body store.
 type Details struct {
-	ARN                string // of the schedule
+	ARN                string // the schedule's own ARN
 	Input              string
-	DetailType, Source string // EventBridgeParameters
+	DetailType, Source string // from the target's EventBridgeParameters
 
-	// These are stored and returned, and have no effect.
+	// These fields are stored and returned to clients, but have no effect.
 	Description, RoleARN, KMSKeyARN string
 	FlexibleWindow                  bool
-	WindowMinutes                   int // 0 if there is none
+	WindowMinutes                   int // 0 if MaximumWindowInMinutes is not set
 }
 
-// AppendDetails appends the body of a PutSchedule.
+// AppendDetails appends the encoding of d, which is the body of a PutSchedule command.
 func AppendDetails(dst []byte, d Details) []byte {
 	f := fields.Walk{Data: dst}
 	detailsFields(&f, d)
@@ -31,7 +31,8 @@ func ParseDetails(body []byte) (Details, error) {
 	return d, f.End()
 }
 
-// detailsFormat begins a body, which outlives changes of the state version.
+// detailsFormat is the first byte of encoded Details. Bodies need their own format version, because they are not
+// rewritten when the state version changes.
 const detailsFormat = 1
 
 func detailsFields(f *fields.Walk, d Details) Details {

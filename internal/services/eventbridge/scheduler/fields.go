@@ -34,7 +34,7 @@ func encodeConfig(c Config) []byte {
 	return f.Data
 }
 
-// decodeConfig cannot fail, because encodeConfig has made its input.
+// decodeConfig returns the schedule's Config. It cannot fail, because encodeConfig produced the stored bytes.
 func (s *schedule) decodeConfig() Config {
 	c := configFields(&fields.Walk{Data: []byte(s.config()), Reading: true}, Config{})
 	c.Target.HonorsDeny = s.honorsDeny

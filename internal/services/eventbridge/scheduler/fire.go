@@ -18,8 +18,8 @@ var (
 	_ fsm.TopicOwner = (*State)(nil)
 )
 
-// retryHandicap is how long a postponed schedule lets those that are due for the first time go
-// ahead. It is finite, so that neither kind can starve the other.
+// retryHandicap is added to a postponed schedule's wake time when ordering it against schedules that are due for the
+// first time. It is finite, so that neither retries nor first attempts can starve.
 const retryHandicap = 5 * time.Minute
 
 // NextTimer implements timer.Owner.
@@ -45,7 +45,7 @@ func (s *State) earliest() *schedule {
 // retries yields the postponed schedules, by wake time.
 func (s *State) retries() iter.Seq[*schedule] { return s.timers.From(&schedule{due: 1}) }
 
-// DueTimers implements timer.Owner. It merges the two parts of State.timers.
+// DueTimers implements timer.Owner. It merges the first attempts and the postponed schedules in State.timers.
 func (s *State) DueTimers(now clustertime.Time) iter.Seq[timer.Timer] {
 	return func(yield func(timer.Timer) bool) {
 		next, stop := iter.Pull(s.retries())
@@ -72,7 +72,7 @@ func (s *State) DueTimers(now clustertime.Time) iter.Seq[timer.Timer] {
 }
 
 func (s *schedule) timer() timer.Timer {
-	key := s.key() // the group may be read only under the state's lock
+	key := s.key() // read now, because the closure below runs without the state's lock, which guards s.group
 	return timer.Timer{
 		ID: key.ResourceID(), Revision: s.revision, Due: s.due, Earliest: s.earliest, Stored: true, Body: s.revision, Define: s.definition,
 		Delivery: func(scope arns.Scope, _ clustertime.Time, payload []byte) sns.DeliverToTargets {
@@ -93,7 +93,7 @@ func (s *schedule) definition(stored []byte) (timer.Definition, error) {
 // FireCommand implements timer.Owner.
 func (*State) FireCommand(b timer.Batch) any { return Fire(b) }
 
-// current returns the schedule of a firing, or nil if the firing is stale or early.
+// current returns the schedule that a firing refers to, or nil if the firing is stale or not yet due.
 func (s *State) current(f timer.Firing, now clustertime.Time) *schedule {
 	if sc := s.find(keyOf(f.ID)); sc != nil && sc.active() && sc.revision == f.Revision && sc.due == f.Due && sc.wake <= now {
 		return sc
@@ -105,7 +105,7 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 	before := e.DenialSteps()
 	for f, payload := range timer.Batch(c).All(bodies) {
 		if e.DenialSteps()-before >= sns.MaxSteps {
-			return // the worker proposes the rest again
+			return // the timer worker will propose the remaining firings again
 		}
 		switch sc := s.current(f, e.Now()); {
 		case sc == nil:
@@ -128,12 +128,12 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byte) {
 	key := sc.key()
 	_, err := e.Apply(delivery(e.ARNs(), key, sc.decodeConfig().Target, nil), payload)
-	sc = s.find(key) // DeliveryFinished may have replaced it
+	sc = s.find(key) // reload, because DeliveryFinished may have replaced the schedule
 	if timer.LacksCapacity(err) {
 		s.postpone(sc, Throttled, e.Now())
 		return
 	}
-	if err != nil { // a retry could deliver twice, and each panic drops the group's pending deliveries
+	if err != nil { // a panic; do not retry, as that could deliver twice and each panic drops the group's pending deliveries
 		s.disableAfterPanic(e, sc)
 		return
 	}
@@ -149,8 +149,8 @@ func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byt
 	s.advance(e, sc, earliestAfter(f, e.Now()), f.Next)
 }
 
-// earliestAfter returns the timer.Timer.Earliest that follows a delivery: halfway to the next
-// occurrence. If new zone data puts an occurrence before that, it is the one that has just fired.
+// earliestAfter returns the timer.Timer.Earliest to use after a delivery: halfway to the next occurrence. If new time
+// zone data puts an occurrence before that point, it is the occurrence that just fired, and must not fire again.
 func earliestAfter(f timer.Firing, now clustertime.Time) clustertime.Time {
 	done := f.Due
 	if f.Missed > 0 {
@@ -170,7 +170,7 @@ func (s *State) advance(e fsm.Entry, sc *schedule, earliest, due clustertime.Tim
 	s.deleteIfFinished(e, s.replace(sc, next))
 }
 
-// postpone keeps the occurrence due, and lets other schedules go first.
+// postpone sets a later retry time for an occurrence, which stays due, so that other schedules can fire first.
 func (s *State) postpone(sc *schedule, why Result, now clustertime.Time) {
 	next := *sc
 	next.wake, next.last = timer.RetryTime(sc.due, now), Outcome{Time: now, Result: why}
@@ -189,7 +189,7 @@ func (s *State) OwnsTopic(account, name string) bool {
 	return g != nil && !g.Deleting
 }
 
-// MatchTarget implements fsm.TopicOwner. Nothing is published to a group.
+// MatchTarget implements fsm.TopicOwner. It matches nothing, because no events are published to a group's topic.
 func (*State) MatchTarget(fsm.Entry, target.Ref, *target.Event) target.Match { return target.Match{} }
 
 var resultOfStatus = map[target.Status]Result{

@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// DefaultGroup is the group that every account has. It is stored from its first use.
+// DefaultGroup is the name of the group that every account has. The group is stored only once it is first used.
 const DefaultGroup = "default"
 
 // deletionsPerEntry is how many schedules of a deleted group one command or tick removes.
@@ -39,11 +39,11 @@ func (k GroupKey) Topic() sns.TopicKey {
 	return sns.TopicKey{Account: k.Account, Name: target.TopicName(Name, k.Name)}
 }
 
-// Group describes a schedule group at one moment.
+// Group is a point-in-time description of a schedule group.
 type Group struct {
 	GroupKey
 	Tags              []policy.Tag     // sorted by key, and shared with the state
-	Created, Modified clustertime.Time // 0 for a default group that is not stored
+	Created, Modified clustertime.Time // 0 for a default group that has not been stored yet
 	Deleting          bool
 	Schedules         int
 	LastFailure       Failure
@@ -51,11 +51,11 @@ type Group struct {
 
 type group struct {
 	Group
-	token     Token                  // of the request that created it
-	schedules sorted.List[*schedule] // by name
-	// These count its schedules, so that the hooks can skip most groups.
+	token     Token                  // idempotency token of the request that created the group
+	schedules sorted.List[*schedule] // sorted by name
+	// Counts of enabled function schedules and of paused schedules, which let the hooks in hooks.go skip most groups.
 	enabledFunctions, paused int
-	held                     usage.Amount // by its schedules
+	held                     usage.Amount // total usage of the group's schedules
 	charged                  charge
 }
 
@@ -71,7 +71,7 @@ func compareGroupKeys(a, b GroupKey) int {
 
 func probe(key GroupKey) *group { return &group{Group: Group{GroupKey: key}} }
 
-// count adds n to the counts that include a schedule.
+// count adds a schedule to the group's counts and usage, or removes it if n is -1.
 func (g *group) count(s *schedule, n int) {
 	g.Schedules += n
 	g.held = g.held.Plus(s.amount().Times(n))
@@ -87,7 +87,7 @@ func (s *State) storedGroup(key GroupKey) (*group, bool) {
 	return s.groups.FindFunc(func(g *group) int { return compareGroupKeys(g.GroupKey, key) })
 }
 
-// lookupGroup returns nil if the group does not exist. An unused default group is not stored.
+// lookupGroup returns the group, or nil if it does not exist. An unused default group is returned without being stored.
 func (s *State) lookupGroup(key GroupKey) *group {
 	g, stored := s.storedGroup(key)
 	if !stored && key.Name == DefaultGroup {
@@ -96,7 +96,7 @@ func (s *State) lookupGroup(key GroupKey) *group {
 	return g
 }
 
-// openGroup returns a stored group that can be changed.
+// openGroup returns a group for modification, storing the default group on first use.
 func (s *State) openGroup(key GroupKey, now clustertime.Time) (*group, error) {
 	g, stored := s.storedGroup(key)
 	switch {
@@ -111,7 +111,7 @@ func (s *State) openGroup(key GroupKey, now clustertime.Time) (*group, error) {
 	return g, nil
 }
 
-// groupsOf returns the groups of an account from a name on, including the default group.
+// groupsOf returns the groups of from.Account whose names are at or after from.Name, including the default group.
 func (s *State) groupsOf(from GroupKey) (groups []*group) {
 	for g := range s.groups.From(probe(from)) {
 		if g.Account != from.Account {
@@ -181,7 +181,7 @@ func (s *State) deleteGroup(e fsm.Entry, c DeleteGroup) error {
 	return nil
 }
 
-// continueDeletion removes some schedules of a deleted group, and the group after the last one.
+// continueDeletion removes a batch of a deleted group's schedules, and removes the group once it is empty.
 func (s *State) continueDeletion(g *group) {
 	for range min(g.Schedules, deletionsPerEntry) {
 		first, _ := g.schedules.First()
@@ -192,7 +192,7 @@ func (s *State) continueDeletion(g *group) {
 	}
 }
 
-// dropGroup finishes the deletion of a group in one step, without relying on its list of schedules.
+// dropGroup finishes deleting a group in one step after a panic, without relying on the group's list of schedules.
 func (s *State) dropGroup(g *group) {
 	timers := sorted.New(compareTimers)
 	for sc := range s.timers.All {

@@ -18,7 +18,6 @@ func (s *State) CleanAccount(account string) {
 	delete(s.counters, account)
 }
 
-// selectSchedules returns the matching schedules of the matching groups.
 func (s *State) selectSchedules(matchGroup func(*group) bool, match func(*schedule) bool) (found []*schedule) {
 	for g := range s.groups.All {
 		if !matchGroup(g) {
@@ -40,7 +39,7 @@ func resourceIDs(schedules []*schedule) (ids []fsm.ResourceID) {
 	return ids
 }
 
-// Pause implements fsm.Pauser. Only a function is outside the cluster.
+// Pause implements fsm.Pauser. It pauses only schedules that target functions, the only targets outside the cluster.
 func (s *State) Pause() {
 	s.setPaused(true, s.selectSchedules(
 		func(g *group) bool { return g.enabledFunctions > 0 },
@@ -66,8 +65,8 @@ func (s *State) setPaused(paused bool, schedules []*schedule) {
 	}
 }
 
-// Unauthorized implements fsm.Enforcer. Functions have no policies, so while access is enforced,
-// only the cluster's own account may invoke them.
+// Unauthorized implements fsm.Enforcer. Functions have no resource policies, so while access control is enforced, only
+// the cluster's own account may invoke them.
 func (s *State) Unauthorized(ownAccount string) []fsm.ResourceID {
 	return resourceIDs(s.selectSchedules(
 		func(g *group) bool { return g.enabledFunctions > 0 && g.Account != ownAccount },

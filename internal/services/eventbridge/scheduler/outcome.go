@@ -5,21 +5,21 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Result is what became of an occurrence. Its values are stored.
+// Result is the delivery status of an occurrence. Its numeric values are persisted.
 type Result uint8
 
-// The results. After the last four, the occurrence is still due.
+// The results. After Throttled, Unreadable, Invalid or Panicked, the occurrence is still due.
 const (
 	None         Result = iota
-	Pending             // a function has yet to accept it
-	Delivered           // to the target
-	DeadLettered        // it failed, and is in the dead-letter queue
-	Lost                // it failed, and no dead-letter queue took it
-	Dropped             // by an operator
+	Pending             // the target function has not accepted the delivery yet
+	Delivered           // the target accepted the delivery
+	DeadLettered        // the delivery failed and went to the dead-letter queue
+	Lost                // the delivery failed and no dead-letter queue accepted it
+	Dropped             // an operator discarded the delivery
 	Throttled           // the target or a storage quota has no capacity
 	Unreadable          // the leader cannot read the schedule's Details
 	Invalid             // the leader cannot evaluate the schedule
-	Panicked            // firing it caused a panic
+	Panicked            // firing the schedule caused a panic
 )
 
 var resultNames = [...]string{
@@ -28,23 +28,23 @@ var resultNames = [...]string{
 
 func (r Result) String() string { return resultNames[r] }
 
-// Outcome is the latest result of a schedule at its current target.
+// Outcome is the result of a schedule's latest occurrence. It is reset when the schedule's target changes.
 type Outcome struct {
 	Time   clustertime.Time
 	Result Result
-	Cause  sns.Outcome // if the result is DeadLettered or Lost
+	Cause  sns.Outcome // reason for the failure; set only for DeadLettered and Lost
 }
 
 // Failure is an occurrence that was dead-lettered or lost.
 type Failure struct {
-	Schedule string // its name
+	Schedule string // name of the schedule
 	Outcome
 }
 
 // Counters are the running totals of an account.
 type Counters struct {
 	Fired    uint64
-	Missed   uint64 // occurrences that were skipped because an earlier one fired late
-	Failed   uint64 // of Fired, those that were dead-lettered or lost
+	Missed   uint64 // occurrences that were skipped because an earlier occurrence fired late
+	Failed   uint64 // fired occurrences that were dead-lettered or lost
 	LastMiss clustertime.Time
 }

@@ -30,8 +30,8 @@ func (s *State) createSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 	return nil
 }
 
-// updateSchedule keeps the due time unless the timing changes or the schedule was disabled. So an
-// update neither shifts a rate, nor loses an overdue occurrence, nor fires a completed schedule again.
+// updateSchedule keeps the due time unless the timing changes or the schedule was disabled. An update therefore does
+// not shift a rate() schedule, lose an overdue occurrence, or fire a completed schedule again.
 func (s *State) updateSchedule(e fsm.Entry, c PutSchedule, details []byte) error {
 	old, err := s.lookup(c.Key)
 	if err != nil {
@@ -50,15 +50,15 @@ func (s *State) updateSchedule(e fsm.Entry, c PutSchedule, details []byte) error
 		next.last = Outcome{}
 	}
 	if c.Timing != before.Timing || !old.enabled && !old.completed() {
-		next.start(e, c, e.Now()+1) // an occurrence may have fired in this millisecond
+		next.start(e, c, e.Now()+1) // start 1 ms later, because an occurrence may already have fired in this millisecond
 	}
 	s.define(e, old, next, c, details)
 	return nil
 }
 
-// start makes the schedule due at its first occurrence at or after from. The proposer's plan gives
-// that only if from lies within it. Otherwise from is a lower bound, which the leader makes exact.
-// So neither the proposer's clock nor a slow commit can skip or repeat an occurrence.
+// start makes the schedule due at its first occurrence at or after from. That is c.First only if from lies between
+// c.PlannedAt and c.First. Otherwise from is stored as a lower bound, and the leader computes the exact time. So
+// neither the proposer's clock nor a slow commit can skip or repeat an occurrence.
 func (s *schedule) start(e fsm.Entry, c PutSchedule, from clustertime.Time) {
 	due := from
 	if c.PlannedAt <= from && from <= c.First {
@@ -67,7 +67,7 @@ func (s *schedule) start(e fsm.Entry, c PutSchedule, from clustertime.Time) {
 	s.setDue(e, from, due)
 }
 
-// earliestVersion is the state version from which a schedule has its timer.Timer.Earliest.
+// earliestVersion is the state version from which a schedule records timer.Timer.Earliest.
 const earliestVersion = 6
 
 func (s *schedule) setDue(e fsm.Entry, earliest, due clustertime.Time) {
@@ -77,7 +77,7 @@ func (s *schedule) setDue(e fsm.Entry, earliest, due clustertime.Time) {
 	}
 }
 
-// define stores next with the definition of a command, in place of old, which may be nil.
+// define applies the definition in c to next, and stores next in place of old, which may be nil.
 func (s *State) define(e fsm.Entry, old *schedule, next schedule, c PutSchedule, details []byte) {
 	next.setText(encodeConfig(c.Config), c.Name)
 	next.revision, next.modified = e.Store(details), e.Now()
@@ -108,11 +108,12 @@ func (s *State) deleteSchedule(e fsm.Entry, c DeleteSchedule) error {
 }
 
 func removeTarget(e fsm.Entry, key Key) {
-	// It fails only after a panic, which has dropped the topic's pending deliveries too.
+	// Ignore the error: RemoveTarget fails only after a panic, which also drops the topic's pending deliveries.
 	_, _ = e.Apply(sns.RemoveTarget{Topic: key.Group.Topic(), ID: key.targetID()})
 }
 
-// deleteIfFinished carries out ActionAfterCompletion, unless that must wait for TargetDrained.
+// deleteIfFinished deletes a completed schedule whose ActionAfterCompletion is DELETE. If deliveries are still pending,
+// TargetDrained deletes the schedule later.
 func (s *State) deleteIfFinished(e fsm.Entry, sc *schedule) {
 	if !sc.awaitsDeletion() {
 		return

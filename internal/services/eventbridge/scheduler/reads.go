@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// maxScan is how many schedules one ListSchedules examines.
+// maxScan is the maximum number of schedules that one ListSchedules examines.
 const maxScan = 10_000
 
 type (
@@ -16,26 +16,27 @@ type (
 	// ListGroups is a read that returns a GroupPage of an account's groups, in the order of their names.
 	ListGroups struct {
 		Account, Prefix string
-		From            string // the Next of the previous page
+		From            string // Next from the previous page
 		Limit           int
 	}
 	// GroupPage is the result of ListGroups. It omits tags.
 	GroupPage struct {
 		Groups []Group
-		Next   string // empty after the last page
+		Next   string // empty on the last page
 	}
 
 	// ListSchedules is a read that returns a Page of an account's schedules, by group and name.
 	ListSchedules struct {
-		Account, Group, Prefix string // an empty group stands for all
-		Enabled                *bool  // nil stands for both states
-		From                   string // the Next of the previous page
+		Account, Group, Prefix string // an empty Group selects all groups
+		Enabled                *bool  // nil selects both enabled and disabled schedules
+		From                   string // Next from the previous page
 		Limit                  int
 	}
-	// Page is the result of ListSchedules. With a filter on the state, it may be short or empty and not the last.
+	// Page is the result of ListSchedules. When filtering by Enabled, any page may be short or empty, not just the
+	// last.
 	Page struct {
 		Schedules []Summary
-		Next      string // empty after the last page
+		Next      string // empty on the last page
 	}
 	// Summary is a schedule in a Page.
 	Summary struct {

@@ -1,9 +1,9 @@
-// Package scheduler is the replicated state of EventBridge Scheduler: groups, schedules and their
-// due times. It is pure, and knows no calendar: package timerworker proposes each firing, and
-// package sns delivers it. Package schedulerapi validates a schedule before proposing it.
+// Package scheduler is the replicated state of EventBridge Scheduler: groups, schedules and their due times. It is
+// deterministic and does not evaluate schedule expressions: package timerworker proposes each firing, and package sns
+// delivers it. Package schedulerapi validates a schedule before proposing it.
 //
-// To hold a million schedules, the state keeps only their Config in memory, and their Details in
-// the body store. A stored schedule is immutable, so snapshots share it with the state.
+// To hold a million schedules, the state keeps only their Config in memory, and their Details in the body store. A
+// stored schedule is immutable, so snapshots share it with the state.
 package scheduler
 
 import (
@@ -18,9 +18,9 @@ import (
 
 // Limits.
 const (
-	MaxSchedules = 1_000_000 // of an account; a share.Limit
-	MaxGroups    = 500       // in an account, including the default group
-	MaxTags      = 50        // of a group
+	MaxSchedules = 1_000_000 // per account; enforced as a share.Limit
+	MaxGroups    = 500       // per account, including the default group
+	MaxTags      = 50        // per group
 	MaxInputSize = 256 << 10 // in bytes
 )
 
@@ -49,17 +49,17 @@ func keyOf(id fsm.ResourceID) Key {
 	return Key{GroupKey{id.Account, group}, name}
 }
 
-// Subscription returns the subscription that the schedule has while package sns needs one.
+// Subscription returns the key of the schedule's subscription, which exists only while package sns needs it.
 func (k Key) Subscription() sns.SubscriptionKey {
 	return sns.SubscriptionKey{Topic: k.Group.Topic(), ID: sns.SubscriptionID(k.targetID())}
 }
 
 func (k Key) targetID() target.ID { return target.NewID(Name, k.Group.Account, k.Group.Name, k.Name) }
 
-// Timing says when a schedule fires.
+// Timing specifies when a schedule fires.
 type Timing struct {
 	Expression, Zone string
-	Start, End       clustertime.Time // 0 if there is none
+	Start, End       clustertime.Time // 0 if not set
 }
 
 // Config is the part of a schedule's definition that is kept in memory.
@@ -69,35 +69,35 @@ type Config struct {
 	DeleteAfterCompletion bool
 }
 
-// Schedule describes a schedule at one moment.
+// Schedule is a point-in-time description of a schedule.
 type Schedule struct {
 	Key
 	Config
 	Enabled           bool
-	Paused            bool   // by a restore, until ResumeSchedules or until the schedule is disabled
-	Completed         bool   // no occurrence is left
-	Revision          uint64 // the number of the body with its Details, so it is never reused
+	Paused            bool   // set by a restore; cleared by ResumeSchedules or by disabling the schedule
+	Completed         bool   // the schedule has no more occurrences
+	Revision          uint64 // number of the stored body that holds the Details; never reused
 	Created, Modified clustertime.Time
-	Due               clustertime.Time // see timer.Timer; Never if the schedule is disabled or completed
+	Due               clustertime.Time // lower bound on the next occurrence (see timer.Timer); Never if disabled or completed
 	Last              Outcome
 }
 
-// schedule is the compact form of a Schedule. It does not change once it is stored.
+// schedule is the compact in-memory form of a Schedule. It is immutable once stored.
 type schedule struct {
 	group             *group
 	text              string // an encoded Config, then the name, in one allocation
 	revision          uint64
-	token             Token // of the request that created it
+	token             Token // idempotency token of the request that created the schedule
 	created, modified clustertime.Time
-	due               clustertime.Time // Never if it is completed
-	earliest          clustertime.Time // see timer.Timer
-	wake              clustertime.Time // later than due if a firing was postponed
+	due               clustertime.Time // Never if the schedule is completed
+	earliest          clustertime.Time // see timer.Timer.Earliest
+	wake              clustertime.Time // when to try firing; later than due if a firing was postponed
 	last              Outcome
 	configSize        uint32 // where the name begins in text
-	bodySize          uint32 // 0 if it was last written before sizeVersion
+	bodySize          uint32 // size of the encoded Details; 0 if last written before sizeVersion
 	enabled, paused   bool
-	function          bool // whether the target is one
-	honorsDeny        bool // of the target, whose encoding lacks it
+	function          bool // whether the target is a function
+	honorsDeny        bool // Target.HonorsDeny, which the encoded Config does not include
 }
 
 func (s *schedule) name() string { return s.text[s.configSize:] }

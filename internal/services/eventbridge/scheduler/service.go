@@ -16,7 +16,7 @@ const (
 	ScheduleType fsm.ResourceType = 7
 )
 
-// Service is the state machine part of the service.
+// Service registers the Scheduler's commands, results and state with the replicated state machine.
 var Service = &fsm.Service{
 	Name:  Name,
 	Since: 5,
@@ -45,8 +45,8 @@ var Service = &fsm.Service{
 	Restore:       restore,
 }
 
-// maxUnthrottledSize is the largest body of an update that disables a schedule during backpressure.
-// Every update stores its body, so larger ones could fill the disk's reserve.
+// maxUnthrottledSize is the largest body for which an update that disables a schedule is exempt from backpressure.
+// Every update stores its body, so larger bodies could fill the reserved disk space.
 const maxUnthrottledSize = 4 << 10
 
 func describe(command any) (info fsm.CommandInfo) {

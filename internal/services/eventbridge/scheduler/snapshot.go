@@ -12,7 +12,7 @@ import (
 )
 
 type snapshot struct {
-	groups   []*group // copies, with frozen lists of schedules
+	groups   []*group // copies of the groups, with frozen schedule lists
 	counters []accountCounters
 	recent   []usedToken
 }
@@ -103,7 +103,7 @@ func snapshotFields(f *fields.Walk, s snapshot) snapshot {
 func storedGroupFields(f *fields.Walk, g *group) *group {
 	if f.Reading {
 		g = newGroup(groupFields(f, Group{}), tokenFields(f, 0))
-		g.Schedules = 0 // counted below
+		g.Schedules = 0 // recounted below as the schedules are decoded
 	} else {
 		groupFields(f, g.Group)
 		tokenFields(f, g.token)
@@ -124,9 +124,9 @@ func prefetched(all iter.Seq[*schedule]) iter.Seq[*schedule] {
 	const batchSize = 64
 	return func(yield func(*schedule) bool) {
 		batch := make([]*schedule, 0, batchSize)
-		loaded := make([]byte, batchSize) // only keeps the compiler from removing the loads
+		loaded := make([]byte, batchSize) // written only to keep the compiler from optimizing the loads away
 		flush := func() bool {
-			for i, sc := range batch { // both ends of the struct
+			for i, sc := range batch { // touch both ends of the struct
 				loaded[i] = byte(len(sc.text)) ^ byte(sc.configSize)
 			}
 			for i, sc := range batch {

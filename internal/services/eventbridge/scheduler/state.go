@@ -14,13 +14,13 @@ import (
 // State implements fsm.State.
 type State struct {
 	groups   sorted.List[*group]
-	counters map[string]Counters // by account
+	counters map[string]Counters // keyed by account
 	recent   recentTokens
 
-	// These are derived from the groups.
+	// These fields are derived from the groups.
 	deleting sorted.List[*group]
 	timers   sorted.List[*schedule] // the active schedules; see compareTimers
-	count    int                    // of all schedules
+	count    int                    // total number of schedules
 	ledger   usage.Ledger
 }
 
@@ -42,7 +42,7 @@ func compareTimers(a, b *schedule) int {
 	return cmp.Or(cmp.Compare(a.wake, b.wake), cmp.Compare(a.revision, b.revision))
 }
 
-// find returns nil if the schedule does not exist.
+// find returns the schedule, or nil if it does not exist.
 func (s *State) find(key Key) *schedule {
 	sc, _ := s.lookup(key)
 	return sc
@@ -59,7 +59,7 @@ func (s *State) lookup(key Key) (*schedule, error) {
 	return nil, &Error{Code: ScheduleNotFound}
 }
 
-// replace stores next in place of old, which may be nil, and returns what it has stored.
+// replace stores next in place of old, which may be nil, and returns the stored schedule.
 func (s *State) replace(old *schedule, next schedule) *schedule {
 	if old != nil {
 		s.unindex(old)
@@ -130,8 +130,8 @@ func (s *State) NextTick() (clustertime.Time, bool) {
 	return 0, false
 }
 
-// Recover stops the work that would otherwise be retried forever: it disables the schedule that
-// was being fired, or drops the group that a tick was deleting.
+// Recover runs after a panic and stops work that would otherwise be retried forever: it disables the schedule that was
+// being fired, or drops the group that a tick was deleting.
 func (s *State) Recover(e fsm.Entry, command any, _ [][]byte) fsm.ResourceID {
 	if g, ok := s.deleting.First(); ok && command == nil {
 		s.dropGroup(g)
@@ -139,7 +139,7 @@ func (s *State) Recover(e fsm.Entry, command any, _ [][]byte) fsm.ResourceID {
 	}
 	c, _ := command.(Fire)
 	for _, f := range c.Firings {
-		if sc := s.current(f, e.Now()); sc != nil { // the firings before it have become stale
+		if sc := s.current(f, e.Now()); sc != nil { // earlier firings are already applied, so the first current firing panicked
 			s.disableAfterPanic(e, sc)
 			return f.ID
 		}
@@ -147,11 +147,11 @@ func (s *State) Recover(e fsm.Entry, command any, _ [][]byte) fsm.ResourceID {
 	return fsm.ResourceID{}
 }
 
-// SkipIdentifiers does nothing, because clients see no counter.
+// SkipIdentifiers does nothing, because no client-visible identifier comes from a counter.
 func (*State) SkipIdentifiers(uint64) {}
 
-// Resource implements fsm.State. As in AWS, a schedule has the tags of its group. No resource is
-// reported to exist, so the machine caches none: there may be a million, and nothing has a policy.
+// Resource implements fsm.State. As in AWS, a schedule has the tags of its group. Exists is always false, so that the
+// state machine does not cache these resources: there may be a million, and none has a policy.
 func (s *State) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
 	key := keyOf(id)
 	r := fsm.Resource{ARN: key.Group.ARN(scope)}

@@ -6,19 +6,19 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// Token is a digest of a request that has a ClientToken, or 0 for one without.
+// Token is an idempotency token: a digest of a request that has a ClientToken, or 0 if the request has none.
 type Token uint64
 
 func (t Token) repeats(earlier Token) bool { return t != 0 && t == earlier }
 
-// A token is remembered for retryWindow, unless maxRecentTokens later ones displace it.
+// A token is remembered for retryWindow, unless maxRecentTokens newer tokens evict it first.
 const (
 	retryWindow     = 15 * time.Minute
 	maxRecentTokens = 100_000
 )
 
-// recentTokens recognizes the retry of a request whose resource is gone: a deletion, or the creation
-// of a schedule that has since completed and deleted itself, and must not fire again.
+// recentTokens detects retries of requests whose resource no longer exists: a deletion, or the creation of a schedule
+// that has since completed and deleted itself, and must not fire again.
 type recentTokens struct {
 	queue []usedToken // oldest first; items never change, so snapshots share them
 	added map[Token]clustertime.Time
@@ -34,7 +34,7 @@ func (r *recentTokens) has(t Token, now clustertime.Time) bool {
 	return ok && now < added.Add(retryWindow)
 }
 
-// add also forgets up to two old tokens, so expiry needs no ticks.
+// add records a token. It also evicts up to two old tokens, so that expiry needs no ticks.
 func (r *recentTokens) add(t Token, now clustertime.Time) {
 	if t == 0 {
 		return

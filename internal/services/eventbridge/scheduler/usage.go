@@ -15,13 +15,13 @@ var (
 // sizeVersion is the state version from which a schedule records the size of its body.
 const sizeVersion = 6
 
-// The estimated bytes of a group and a schedule besides their texts. A group includes its internal topic.
+// Estimated memory per object in bytes, excluding its strings. A group includes its internal topic.
 const (
 	groupOverhead    = 1500
 	scheduleOverhead = 180
 )
 
-// charge is what a group has added to the ledger.
+// charge is the usage that a group has added to the ledger.
 type charge struct{ group, schedules usage.Amount }
 
 // Usage implements fsm.State.
@@ -41,12 +41,12 @@ func (s *State) Growth(command any) (growth usage.Amount, isUpdate bool) {
 	if old == nil {
 		return growth, false
 	}
-	oldSize := cmp.Or(int(old.bodySize), maxUnthrottledSize) // unknown before sizeVersion
+	oldSize := cmp.Or(int(old.bodySize), maxUnthrottledSize) // bodySize is 0 for schedules written before sizeVersion
 	return usage.Amount{Memory: len(encodeConfig(c.Config)) - len(old.config()), BodyBytes: c.Size - oldSize}, true
 }
 
-// recount must follow every change of a stored group's tags or schedules. An empty default group is
-// not counted, so that it does not prevent the deletion of its account or a change of the region.
+// recount updates the usage ledger. Call it after every change to a stored group's tags or schedules. An empty default
+// group is not counted, so that it does not block deleting its account or changing the region.
 func (s *State) recount(g *group) {
 	c := charge{usage.Amount{Memory: groupOverhead + len(g.Name) + fsm.TagsMemory(g.Tags)}, g.held}
 	if g.Name != DefaultGroup || g.Schedules > 0 {

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/internal/raftfsm/fsm"
 )
 
-// The values that this file returns may be kept beyond the view.
+// The values returned by this file's functions stay valid after the view ends.
 
 func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, newState) }
 
@@ -24,7 +24,7 @@ func Groups(v fsm.View, from GroupKey) iter.Seq[Group] {
 	}
 }
 
-// LookupGroup returns one group. It finds a default group even if that is not stored.
+// LookupGroup returns the group with the given key. A default group is always found, even if it is not stored.
 func LookupGroup(v fsm.View, key GroupKey) (Group, bool) {
 	if g := stateOf(v).lookupGroup(key); g != nil {
 		return g.Group, true
@@ -47,7 +47,7 @@ func Schedules(v fsm.View, from Key) iter.Seq[Schedule] {
 	}
 }
 
-// Lookup returns one schedule.
+// Lookup returns the schedule with the given key, and whether it exists.
 func Lookup(v fsm.View, key Key) (Schedule, bool) {
 	if sc := stateOf(v).find(key); sc != nil {
 		return sc.describe(), true

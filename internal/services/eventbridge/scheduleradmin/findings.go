@@ -44,7 +44,7 @@ func (s *service) addFacts(facts *trouble.Facts) {
 		}
 		for sc := range s.sample(in, g.GroupKey, share) {
 			group.Targets = append(group.Targets, sc.condition.Target)
-			if !sc.Paused && (longestDue == nil || sc.Due < longestDue.Due) { // a postponed one need not be the earliest
+			if !sc.Paused && (longestDue == nil || sc.Due < longestDue.Due) { // a postponed schedule may be more overdue than the schedule that wakes first
 				longestDue = new(sc.Schedule)
 			}
 		}
@@ -58,8 +58,8 @@ func (s *service) addFacts(facts *trouble.Facts) {
 	}
 }
 
-// sample yields the first schedules of a group, and as many of those that have a subscription,
-// which they have only for pending deliveries, a pause or dead letters.
+// sample yields the first size schedules of a group, then up to size more that have a subscription. A schedule has a
+// subscription only while it has pending deliveries, paused delivery or dead letters.
 func (s *service) sample(in *targetadmin.Inspector, group scheduler.GroupKey, size int) iter.Seq[inspectedSchedule] {
 	return func(yield func(inspectedSchedule) bool) {
 		last, n := scheduler.Key{Group: group}, 0
@@ -75,7 +75,7 @@ func (s *service) sample(in *targetadmin.Inspector, group scheduler.GroupKey, si
 	}
 }
 
-// subscribedAfter returns those schedules of a group's first subscriptions whose names follow that of last.
+// subscribedAfter examines a group's first size subscriptions, and returns their schedules that sort after last.
 func (s *service) subscribedAfter(in *targetadmin.Inspector, last scheduler.Key, size int) (found []inspectedSchedule) {
 	topic := last.Group.Topic()
 	from := func(v raftfsm.View, first target.Target) iter.Seq[target.Target] {
@@ -105,7 +105,7 @@ func (s *service) subscribedAfter(in *targetadmin.Inspector, last scheduler.Key,
 	return found
 }
 
-// failed outlives the schedule, which may have been deleted after its last occurrence.
+// failed returns the finding for a failed occurrence. The schedule may have been deleted since its last occurrence.
 func failed(key scheduler.Key, o scheduler.Outcome) trouble.Problem {
 	return trouble.Problem{
 		Kind: "schedule-failed", Severity: trouble.Warning, Subject: scheduleSubject(key), Since: o.Time,

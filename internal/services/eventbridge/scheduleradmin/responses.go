@@ -5,7 +5,7 @@ import "holdfast.internal/internal/services/eventbridge/targetadmin"
 // ScheduleList is the response of GET /schedules.
 type ScheduleList = targetadmin.Page[Schedule]
 
-// Schedule is a schedule. If the caller may not read it, it has only its account, group and name.
+// Schedule describes a schedule. If the caller may not read it, only Account, Group, Name and Withheld are set.
 type Schedule struct {
 	Account  string `json:"account"`
 	Group    string `json:"group"`
@@ -20,11 +20,11 @@ type Schedule struct {
 	Target     targetadmin.Target `json:"target,omitzero"`
 }
 
-// Outcome is what became of a schedule's latest occurrence.
+// Outcome is the result of a schedule's latest occurrence.
 type Outcome struct {
 	AtMS   int64  `json:"at_ms"`
 	Result string `json:"result"`          // see scheduler.Result
-	Cause  string `json:"cause,omitempty"` // if it was dead-lettered or lost
+	Cause  string `json:"cause,omitempty"` // set if the occurrence was dead-lettered or lost
 }
 
 func (o Outcome) String() string {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/targetadmin"
 )
 
-// visibleGroups yields the groups of ?account= that the caller sees, from a cursor on.
+// visibleGroups yields the groups at or after first that the caller may see, filtered by the ?account= parameter.
 func (s *service) visibleGroups(r *http.Request, first scheduler.GroupKey) iter.Seq[scheduler.Group] {
 	account := r.FormValue("account")
 	if first.Account < account {
@@ -28,7 +28,7 @@ func (s *service) visibleGroups(r *http.Request, first scheduler.GroupKey) iter.
 	}
 }
 
-// listSchedules takes cursors of the form ACCOUNT/GROUP/SCHEDULE.
+// listSchedules handles GET /schedules. Page cursors have the form ACCOUNT/GROUP/SCHEDULE.
 func (s *service) listSchedules(w http.ResponseWriter, r *http.Request) {
 	page, err := targetadmin.NewPager[Schedule](r)
 	if err != nil {

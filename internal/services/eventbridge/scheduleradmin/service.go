@@ -1,7 +1,6 @@
-// Package scheduleradmin shows schedules and their groups to operators: it has their routes on the
-// admin port, their metrics and their findings.
+// Package scheduleradmin exposes schedules and groups to operators through admin API routes, metrics and findings.
 //
-// All of that is replicated, so any node reads it locally. Nothing here reads all schedules, or their inputs.
+// This state is replicated, so any node reads it locally. The package never scans all schedules or reads their inputs.
 package scheduleradmin
 
 import (
@@ -25,7 +24,7 @@ type service struct {
 	port adminapi.Port
 }
 
-// New returns the admin part of EventBridge Scheduler.
+// New returns EventBridge Scheduler's part of the admin API.
 func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	s := &service{node, port}
 	resource := func(of trouble.SubjectType, lookup func(account, name string) *policy.Resource) adminapi.ResourceType {
@@ -45,7 +44,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	}
 }
 
-// queryGroup is the group in ?group=, or else the account.
+// queryGroup returns the resource to authorize: the group in the ?group= parameter, or else the account.
 func queryGroup(r *http.Request, own string) adminapi.Target {
 	account := adminapi.QueryAccount(r, own)
 	if name := r.FormValue("group"); name != "" {
@@ -62,7 +61,7 @@ func scheduleSubject(k scheduler.Key) trouble.Subject {
 	return trouble.Subject{Type: trouble.ScheduleSubject, Account: k.Group.Account, Name: k.Group.Name + "/" + k.Name}
 }
 
-// scheduleKey takes a name of the form GROUP/SCHEDULE.
+// scheduleKey builds a key from an account and a name of the form GROUP/SCHEDULE.
 func scheduleKey(account, name string) scheduler.Key {
 	group, name, _ := strings.Cut(name, "/")
 	return scheduler.Key{Group: scheduler.GroupKey{Account: account, Name: group}, Name: name}
@@ -100,7 +99,7 @@ func (s *service) groups(first scheduler.GroupKey) iter.Seq[scheduler.Group] {
 	return targetadmin.Scan(s.node, scheduler.Group{GroupKey: first}, from, targetadmin.Keep)
 }
 
-// inspectedSchedule is a schedule with the condition of its target.
+// inspectedSchedule is a schedule together with the delivery status of its target.
 type inspectedSchedule struct {
 	scheduler.Schedule
 	condition targetadmin.Condition
@@ -113,7 +112,7 @@ func inspect(in *targetadmin.Inspector, v raftfsm.View, sc scheduler.Schedule) i
 	return inspectedSchedule{sc, c}
 }
 
-// inspectSchedules yields the schedules of a group from first.Name on, as long as their names have a prefix.
+// inspectSchedules yields a group's schedules, starting at first.Name, for as long as their names start with prefix.
 func (s *service) inspectSchedules(in *targetadmin.Inspector, first scheduler.Key, prefix string) iter.Seq[inspectedSchedule] {
 	from := func(v raftfsm.View, first scheduler.Schedule) iter.Seq[scheduler.Schedule] {
 		return targetadmin.While(scheduler.Schedules(v, first.Key), func(sc scheduler.Schedule) bool { return strings.HasPrefix(sc.Name, prefix) })

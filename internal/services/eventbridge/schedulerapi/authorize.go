@@ -9,14 +9,14 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// These functions use the readers of their actions and ignore errors, with which the action then fails.
+// These authorization rules parse requests as the handlers do, but leave validation errors to the handlers.
 
 // onSubject authorizes an action on the schedule or group that the request names.
 func onSubject(r *awsapi.Request, action string) error {
 	return authorize(r, action, func(key scheduler.Key) scheduler.Key { return key })
 }
 
-// authorize authorizes an action on a resource that follows from the request's subject.
+// authorize authorizes an action on the resource derived from the schedule or group that the request names.
 func authorize(r *awsapi.Request, action string, resource func(subject scheduler.Key) scheduler.Key) error {
 	key, err := inputOf(r).subject()
 	if err != nil || !r.Caller.Signed {
@@ -25,7 +25,7 @@ func authorize(r *awsapi.Request, action string, resource func(subject scheduler
 	return r.AuthorizeResource(action, raftfsm.KeyOf(resourceID(resource(key))), false)
 }
 
-// allSchedules has an ARN that ends in schedule/GROUP/* or, without a group, in schedule/*/*.
+// allSchedules returns the wildcard key whose ARN ends in schedule/GROUP/*, or in schedule/*/* if key has no group.
 func allSchedules(key scheduler.Key) scheduler.Key {
 	key.Group.Name, key.Name = cmp.Or(key.Group.Name, "*"), "*"
 	return key
@@ -42,8 +42,8 @@ func mayListGroups(r *awsapi.Request, action string) error {
 	})
 }
 
-// mayPutSchedule also requires the right to send to the target and the dead-letter queue, because
-// deliveries are not authorized for the caller.
+// mayPutSchedule authorizes creating or updating a schedule. It also requires permission to send to the target and the
+// dead-letter queue, because the caller's permissions are not checked at delivery time.
 func mayPutSchedule(r *awsapi.Request, action string) error {
 	d, err := inputOf(r).definition()
 	if err != nil {

@@ -27,7 +27,7 @@ func CheckSchedule(name string, body []byte) error {
 	return err
 }
 
-// CheckGroup does the same for a CreateScheduleGroup request.
+// CheckGroup validates the name and body of a CreateScheduleGroup request, as far as possible without a cluster.
 func CheckGroup(name string, body []byte) error {
 	in, err := offlineInput("CreateScheduleGroup", name, body)
 	if err == nil {

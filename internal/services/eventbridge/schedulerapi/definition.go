@@ -18,7 +18,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Maximums of the API model. Lengths are in characters.
+// Limits from AWS's API model. Lengths are in characters.
 const (
 	maxExpression    = 256
 	maxZone          = 50
@@ -31,7 +31,7 @@ const (
 	maxYear          = 9999
 )
 
-// The values of enums.
+// Values of the State, FlexibleTimeWindow.Mode and ActionAfterCompletion enums.
 const (
 	enabled, disabled         = "ENABLED", "DISABLED"
 	windowOff, windowFlexible = "OFF", "FLEXIBLE"
@@ -44,7 +44,7 @@ var (
 	sourceStart = regexp.MustCompile(`^[/.\w-]`)
 )
 
-// unsupportedParameters are the members of a target that belong to other kinds of targets.
+// unsupportedParameters are the target members that configure destination types that Holdfast does not support.
 var unsupportedParameters = []string{
 	"EcsParameters", "KinesisParameters", "SageMakerPipelineParameters", "EventBridgePutEventsV2Parameters", "EventBridgePutRawEventsParameters",
 }
@@ -58,7 +58,7 @@ type definition struct {
 	clientToken string
 }
 
-// definition reads a request, and makes all stateless checks but those of plan.
+// definition parses the request and runs all stateless validation, except for the checks in plan.
 func (in input) definition() (d definition, err error) {
 	in.Require("ScheduleExpression", "Target", "FlexibleTimeWindow")
 	d.enabled, d.clientToken = in.Enum("State", enabled, disabled) != disabled, in.clientToken()
@@ -91,7 +91,7 @@ func (in input) definition() (d definition, err error) {
 	return d, cmp.Or(d.checkTiming(), d.checkPayload())
 }
 
-// date returns 0 if the member is absent.
+// date reads and validates a timestamp member. It returns 0 if the member is absent.
 func (in input) date(member string) clustertime.Time {
 	if !in.Has(member) {
 		return 0
@@ -103,7 +103,7 @@ func (in input) date(member string) clustertime.Time {
 	return clustertime.Time(t.UnixMilli())
 }
 
-// readTarget puts the members that delivery does not need in d.
+// readTarget returns the delivery settings of a Target, and stores its other members in d.
 func readTarget(t awsshape.Input, d *scheduler.Details) targetapi.Spec {
 	t.Require("Arn", "RoleArn")
 	d.RoleARN, d.Input = t.Matching("RoleArn", 1, maxARN, rolePattern), t.Text("Input", 1, awsshape.Unlimited)
@@ -137,7 +137,7 @@ func (d *definition) checkTiming() error {
 	return nil
 }
 
-// checkPayload rejects what the destination could never accept.
+// checkPayload rejects an Input or EventBridgeParameters that the target could never accept.
 func (d *definition) checkPayload() error {
 	kind, text, source := target.ParseDestination(d.config.Target.ARN).Kind, d.details.Input, d.details.Source
 	switch {
@@ -154,7 +154,7 @@ func (d *definition) checkPayload() error {
 	case kind == target.Queue && !sqs.ValidText([]byte(text)):
 		return validationError("Target.Input has characters that are not allowed in an SQS message.")
 	case kind == target.Function && text != "" && !strings.Contains(text, "<aws.scheduler.") && !json.Valid([]byte(text)):
-		return validationError("Target.Input must be valid JSON for a function.") // one with variables may become so
+		return validationError("Target.Input must be valid JSON for a function.") // input with <aws.scheduler.*> variables is exempt, as it may be valid after substitution
 	}
 	return nil
 }
