@@ -7,15 +7,15 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// topicState is the model of a topic with one queue that may subscribe.
+// topicState models a topic to which at most one queue subscribes.
 type topicState struct {
 	exists      bool
 	displayName string
 	subscribed  bool
-	arn         string // of the subscription; "" until an answer has told it
+	arn         string // ARN of the subscription; "" until a response has revealed it
 }
 
-// after returns the state after o has succeeded, and whether it can have, with its answer.
+// after returns the state after o has succeeded, and reports whether o's response is possible in state s.
 func (s topicState) after(o *history.Operation) (topicState, bool) {
 	switch o.Kind {
 	case history.CreateTopic:
@@ -45,7 +45,8 @@ func (s topicState) after(o *history.Operation) (topicState, bool) {
 	return s, s.exists
 }
 
-// told is after for an answer that names the subscription; arn is "" if it was lost.
+// told is the part of topicState.after that checks a response containing the subscription's ARN. arn is "" if the
+// response was lost.
 func (s topicState) told(arn string) (topicState, bool) {
 	if s.arn == "" {
 		s.arn = arn
@@ -53,7 +54,7 @@ func (s topicState) told(arn string) (topicState, bool) {
 	return s, s.exists && s.subscribed && (arn == "" || arn == s.arn)
 }
 
-// topicCall is a call as the model sees it.
+// topicCall is an operation on a topic, with its effect on the model.
 type topicCall = transition[topicState]
 
 func newTopicCall(o *history.Operation) topicCall {
@@ -68,7 +69,7 @@ func newTopicCall(o *history.Operation) topicCall {
 	}}
 }
 
-// tellsOfTopic reports whether o may have changed its topic, or says how it was.
+// tellsOfTopic reports whether o may have changed its topic or reveals the topic's state.
 func tellsOfTopic(o *history.Operation) bool {
 	switch o.Outcome {
 	case history.Fail:
@@ -88,7 +89,7 @@ func checkTopicRegistry(r *run, v *verdict) {
 	}
 }
 
-// checkTopicLists leaves out the topics whose other calls are at fault.
+// checkTopicLists checks the ListTopics responses. It skips topics whose other operations are already inconsistent.
 func checkTopicLists(r *run, v *verdict) {
 	for _, calls := range r.topicLives() {
 		if others := withoutTopicLists(calls); firstImpossible(&verdict{}, "", others) == nil {
@@ -98,7 +99,7 @@ func checkTopicLists(r *run, v *verdict) {
 	}
 }
 
-// topicLives returns the calls on each topic that is not one of Options.Topics.
+// topicLives returns the operations grouped by topic, for the topics that are not in Options.Topics.
 func (r *run) topicLives() (lives [][]topicCall) {
 	byName := map[string][]topicCall{}
 	for i := range r.all {
@@ -118,7 +119,7 @@ func withoutTopicLists(calls []topicCall) []topicCall {
 	return slices.DeleteFunc(slices.Clone(calls), func(c topicCall) bool { return c.Kind == history.ListTopics })
 }
 
-// checkTopicLife reports the first answer that no order of the calls explains.
+// checkTopicLife reports the first response that no ordering of the calls can explain.
 func checkTopicLife(v *verdict, calls []topicCall) {
 	if len(calls) == 0 {
 		return

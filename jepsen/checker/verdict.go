@@ -9,7 +9,7 @@ import (
 
 // verdict collects what the checks find.
 type verdict struct {
-	property   string // the one being checked
+	property   string // name of the property being checked
 	violations []Violation
 	counters   Counters
 	undecided  []string
@@ -21,8 +21,7 @@ func (v *verdict) report(where Violation, format string, arguments ...any) {
 	v.violations = append(v.violations, where)
 }
 
-// shownBy places a violation at the answer to o. The others, of which any may be nil,
-// complete the proof.
+// shownBy returns a violation located at the response to o. The other operations complete the evidence and may be nil.
 func shownBy(o *history.Operation, others ...*history.Operation) Violation {
 	where := Violation{Time: o.Return, Node: o.Node, Queue: o.Queue, Topic: o.Topic, Operations: []int64{o.ID}}
 	if o.Return == history.Never {
@@ -38,14 +37,14 @@ func shownBy(o *history.Operation, others ...*history.Operation) Violation {
 	return where
 }
 
-// shownBy is the function of that name for a violation that concerns m.
+// shownBy is like the function shownBy, but also records m as the affected message.
 func (m *message) shownBy(o *history.Operation, others ...*history.Operation) Violation {
 	where := shownBy(o, others...)
 	where.Queue, where.Message = m.queue, m.id
 	return where
 }
 
-// when tells the time and the node of an answer: "at 12.345 s on n2".
+// when formats the time and node of o's response, such as "at 12.345 s on n2".
 func when(o *history.Operation) string {
 	text := "at " + seconds(o.Return) + " s"
 	if o.Return == history.Never {

@@ -6,9 +6,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// bound computes, for each hand-out in the order of counts, the interval in
-// which its visibility deadline lies. Hand-outs that nobody saw (gaps in the
-// counts) can only make a later hand-out later, so they are left out.
+// bound computes, for each delivery in receive-count order, the interval in which its visibility timeout expires.
+// Deliveries that no client saw (gaps in the counts) can only delay later deliveries, so they are ignored.
 func (m *message) bound() {
 	for i, h := range m.deliveries {
 		h.earliest = h.Call
@@ -44,8 +43,7 @@ func (m *message) bound() {
 	}
 }
 
-// followed reports whether another change certainly came after c and before the
-// next hand-out.
+// followed reports whether another visibility change certainly took effect after c and before the next delivery.
 func (m *message) followed(c *history.Operation, nextCall time.Duration) bool {
 	for _, d := range m.changes {
 		if d.Outcome == history.OK && d.Call > c.Return && d.Return < nextCall {
@@ -55,9 +53,8 @@ func (m *message) followed(c *history.Operation, nextCall time.Duration) bool {
 	return false
 }
 
-// deadline returns the latest end of a window that began at t at the latest. A
-// broker lengthens windows by a thousandth and a millisecond against clocks
-// that run at different rates.
+// deadline returns the latest time at which a timeout of length window expires if it started no later than t. The
+// broker extends timeouts by 0.1% plus 1 ms to allow for clock drift.
 func deadline(t, window time.Duration) time.Duration {
 	if t == history.Never {
 		return history.Never
@@ -69,7 +66,7 @@ func checkVisibility(r *run, v *verdict) {
 	for _, m := range r.messages {
 		for i := 1; i < len(m.deliveries); i++ {
 			p, h := m.deliveries[i-1], m.deliveries[i]
-			disordered := h.delivery.Count == p.delivery.Count || h.Return < p.Call // checkCount's
+			disordered := h.delivery.Count == p.delivery.Count || h.Return < p.Call // reported by checkCount
 			if !disordered && h.Return < p.end {
 				v.report(m.shownBy(h.Operation, append([]*history.Operation{p.Operation}, m.changes...)...),
 					"%s was received %s and had to stay invisible until %s s, but was received again %s, at least %s s early",
@@ -79,10 +76,9 @@ func checkVisibility(r *run, v *verdict) {
 	}
 }
 
-// checkStuck looks for a receive that was told "nothing there" after a deadline
-// had passed and before the message was handed out again. Only neighbouring
-// counts are compared: a gap is a hand-out that nobody saw, and it hid the
-// message anew. A message that never appears again is checkLoss's.
+// checkStuck looks for a receive that returned no messages after a visibility timeout had expired and before the
+// message was redelivered. Only consecutive receive counts are compared: a gap means that an unobserved delivery hid
+// the message again. A message that never reappears is left to checkLoss.
 func checkStuck(r *run, v *verdict) {
 	for _, m := range r.messages {
 		for i := 1; i < len(m.deliveries); i++ {
@@ -99,14 +95,13 @@ func checkStuck(r *run, v *verdict) {
 	}
 }
 
-// maxWait is the longest wait of a receive.
+// maxWait is the longest wait time of a long poll.
 const maxWait = 20 * time.Second
 
-// nothingThere returns a receive of the queue that was answered without messages
-// although one was available from from until until, both at the outside. A long
-// poll has to return what appears while it waits, so it may begin earlier; its
-// answer may be on the way for any time, so it looked no later than its wait is
-// long. In a FIFO queue what is before a message may keep it back: there it is nil.
+// nothingThere returns a receive that came back empty although the queue had a message available throughout the
+// interval between from and until, or nil if there is none. A long poll must return messages that appear while it
+// waits, so it may start before from. Its response can be delayed indefinitely, so it only counts as observing the
+// queue until its wait time ends. The result is nil for FIFO queues, where earlier messages can block a message.
 func (r *run) nothingThere(queue string, from, until time.Duration) *history.Operation {
 	settings := r.options.Queues[queue]
 	if settings.FIFO || from >= until {
@@ -118,7 +113,7 @@ func (r *run) nothingThere(queue string, from, until time.Duration) *history.Ope
 			return nil
 		}
 		looked := min(e.Call+e.Wait, e.Return)
-		busy := settings.MaxReceiveCount > 0 && e.Wait == 0 // with moving dead letters
+		busy := settings.MaxReceiveCount > 0 && e.Wait == 0 // the receive may have been busy moving messages to the dead-letter queue
 		if looked > from && e.Return < until && !busy && !r.mayBeFull(e) {
 			return e
 		}

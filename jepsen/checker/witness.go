@@ -21,11 +21,11 @@ var commandOf = map[history.Kind]string{
 	history.SetFilter: "SetSubscriptionAttributes",
 }
 
-// logEntries are the commands of a log by index.
+// logEntries maps each index of a Raft log to the commands in that entry.
 type logEntries map[uint64][]history.Command
 
 func checkWitness(r *run, v *verdict) {
-	var logged []*history.Operation // by call
+	var logged []*history.Operation // sorted by Call
 	for i := range r.all {
 		o := &r.all[i]
 		command := commandOf[o.Kind]
@@ -48,8 +48,8 @@ func checkWitness(r *run, v *verdict) {
 	}
 }
 
-// checkIndexOrder reports the first call that is in the log no later than one which was
-// answered before it began.
+// checkIndexOrder reports the first operation whose log index is not greater than that of an operation acknowledged
+// before it began.
 func checkIndexOrder(v *verdict, logged []*history.Operation) {
 	responded := slices.SortedFunc(slices.Values(logged), func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
 	highest := &history.Operation{}
@@ -67,8 +67,8 @@ func checkIndexOrder(v *verdict, logged []*history.Operation) {
 	}
 }
 
-// committed returns the entries in a node's log that it had applied when it was last seen.
-// Later ones may be of a leader that was deposed.
+// committed returns the log entries that a node had applied when it was last sampled. Later entries may come from a
+// deposed leader.
 func (r *run) committed(node string) logEntries {
 	var applied uint64
 	for _, s := range r.cluster.byNode[node] {
@@ -83,7 +83,7 @@ func (r *run) committed(node string) logEntries {
 	return log
 }
 
-// checkResponses reports the first answer that the entry which it names does not bear out.
+// checkResponses reports the first response that does not match the log entry whose index it carries.
 func (log logEntries) checkResponses(v *verdict, node string, logged []*history.Operation) {
 	for _, o := range logged {
 		entry, kept := log[o.Index]
@@ -102,18 +102,19 @@ func (log logEntries) checkResponses(v *verdict, node string, logged []*history.
 }
 
 func carriesOut(c history.Command, o *history.Operation) bool {
-	topic := strings.TrimSuffix(c.Topic, "@events") // the log's name for a bus
+	topic := strings.TrimSuffix(c.Topic, "@events") // the log names an event bus with this suffix
 	if c.Kind != commandOf[o.Kind] || cmp.Or(c.Queue, topic) != cmp.Or(o.Queue, o.Topic) {
 		return false
 	}
 	var received int
 	if _, err := fmt.Sscanf(c.Result, "ok, %d received", &received); err == nil {
-		return received >= len(o.Messages) // an answer that is repeated leaves out leases that are over
+		return received >= len(o.Messages) // a replayed response omits messages whose visibility timeout has expired
 	}
 	return c.Result == "" || strings.HasPrefix(c.Result, "ok")
 }
 
-// firstDifference compares the entries that both logs have, and results where both know them.
+// firstDifference returns the first index at which both logs have an entry and the entries differ. Results are compared
+// only if both logs know them.
 func (log logEntries) firstDifference(other logEntries) (index uint64, differ bool) {
 	same := func(a, b history.Command) bool {
 		if a.Result == "" || b.Result == "" {
@@ -129,7 +130,7 @@ func (log logEntries) firstDifference(other logEntries) (index uint64, differ bo
 	return 0, false
 }
 
-// whenApplied places a violation at the first sample of a node that had applied an entry.
+// whenApplied returns a violation located at the first sample in which the node had applied the entry at index.
 func (c *cluster) whenApplied(node string, index uint64) Violation {
 	samples := c.byNode[node]
 	return seenIn(samples[slices.IndexFunc(samples, func(s history.Sample) bool { return s.Applied >= index })])

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// DropCache has the kernel forget what it has cached of the files below dir, so
-// that the next reads are reads of the disk. What was not synced is kept.
+// DropCache evicts the files under dir from the page cache, so that the next reads go to the disk. Pages that have not
+// been synced stay cached.
 func DropCache(dir string) error {
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() {

@@ -2,5 +2,5 @@
 
 package fault
 
-// DropCache does nothing here: the kernel cannot be asked to forget.
+// DropCache does nothing on this platform, which has no way to evict files from the page cache.
 func DropCache(string) error { return nil }

@@ -14,7 +14,7 @@ import (
 
 const cgroupRoot = "/sys/fs/cgroup"
 
-// Restraint is what a Cgroup does to its processes.
+// Restraint is the restriction that a Cgroup imposes on its processes.
 type Restraint struct {
 	controller string
 	v1, v2     cgroupSetting
@@ -23,20 +23,20 @@ type Restraint struct {
 type cgroupSetting struct{ file, on, off string }
 
 var (
-	// Starved processes have a twentieth of a processor.
+	// Starved limits the processes to 5% of one CPU.
 	Starved = Restraint{"cpu", cgroupSetting{"cpu.cfs_quota_us", "5000", "-1"}, cgroupSetting{"cpu.max", "5000", "max"}}
-	// Frozen processes stand still, without a signal. They may not even end before Close.
+	// Frozen suspends the processes without a signal. They may be unable to exit until Cgroup.Close.
 	Frozen = Restraint{"freezer", cgroupSetting{"freezer.state", "FROZEN", "THAWED"}, cgroupSetting{"cgroup.freeze", "1", "0"}}
 )
 
-// Cgroup is a control group below that of this process, whose limits thus go on to hold.
+// Cgroup is a control group nested in this process's own cgroup, so that the parent's limits still apply.
 type Cgroup struct {
 	dir     string
 	setting cgroupSetting
 }
 
-// NewCgroup makes an empty group. It returns an error that wraps ErrUnavailable where that
-// cannot be done. The caller must Close it.
+// NewCgroup creates an empty cgroup. If that is not possible, the error wraps ErrUnavailable. The caller must Close the
+// cgroup.
 func NewCgroup(r Restraint) (*Cgroup, error) {
 	parent, setting, err := r.locate()
 	g := &Cgroup{setting: setting}
@@ -54,7 +54,7 @@ func NewCgroup(r Restraint) (*Cgroup, error) {
 	return g, nil
 }
 
-// locate finds the group of this process: in the controller's own hierarchy, else in the unified one.
+// locate finds this process's cgroup in the controller's v1 hierarchy or, failing that, in the unified v2 hierarchy.
 func (r Restraint) locate() (dir string, s cgroupSetting, err error) {
 	text, err := os.ReadFile("/proc/self/cgroup")
 	if err != nil {
@@ -84,7 +84,7 @@ func (g *Cgroup) Add(n *Node) error {
 	return writeControl(g.dir, "cgroup.procs", strconv.Itoa(n.PID()))
 }
 
-// Close lets the processes go and removes the group.
+// Close lifts the restriction, moves the processes to the parent cgroup and removes the group.
 func (g *Cgroup) Close() error {
 	lifted := writeControl(g.dir, g.setting.file, g.setting.off)
 	pids, err := os.ReadFile(filepath.Join(g.dir, "cgroup.procs"))
@@ -96,8 +96,8 @@ func (g *Cgroup) Close() error {
 	return errors.Join(lifted, err, whileBusy(func() error { return os.Remove(g.dir) }))
 }
 
-// whileBusy repeats f for some seconds while it says EBUSY: a process that is just ending or
-// starting holds on to cgroups and file systems.
+// whileBusy retries f for up to 10 seconds while it returns EBUSY. A process that is exiting or starting can briefly
+// keep a cgroup or file system busy.
 func whileBusy(f func() error) error {
 	for end := time.Now().Add(10 * time.Second); ; time.Sleep(statusPoll) {
 		if err := f(); !errors.Is(err, syscall.EBUSY) || time.Now().After(end) {

@@ -15,15 +15,14 @@ import (
 	"time"
 )
 
-// skewedClock replaces clock_gettime in the kernel's page of code that every
-// process has (the vDSO). It asks the kernel, and adds the seconds in the word
-// behind it to CLOCK_REALTIME alone:
+// skewedClock is machine code that replaces clock_gettime in a process's vDSO. It makes the real system call and, for
+// CLOCK_REALTIME only, adds the number of seconds stored in the 8-byte skew word that follows the code:
 //
 //	mov  eax, 228        ; clock_gettime(edi, rsi)
 //	syscall
 //	test edi, edi        ; CLOCK_REALTIME is 0
 //	jne  out
-//	mov  rcx, [rip+…]    ; the word
+//	mov  rcx, [rip+…]    ; the skew word
 //	add  [rsi], rcx
 //	out: ret
 var skewedClock = []byte{
@@ -31,21 +30,20 @@ var skewedClock = []byte{
 	0x0f, 0x05,
 	0x85, 0xff,
 	0x75, 0x0a,
-	0x48, 0x8b, 0x0d, 0, 0, 0, 0, // the distance to the word is filled in
+	0x48, 0x8b, 0x0d, 0, 0, 0, 0, // vdso.skew fills in the displacement of the skew word
 	0x48, 0x01, 0x0e,
 	0xc3,
 }
 
 const (
-	skewDistance = 14 // offset of the distance in skewedClock
-	skewLoaded   = 18 // offset that the distance counts from
+	skewDistance = 14 // offset of the RIP-relative displacement in skewedClock
+	skewLoaded   = 18 // offset of the next instruction, to which the displacement is relative
 	skewTries    = 100
 )
 
-// SkewClock sets the wall clock of a running node off by whole seconds, from now
-// on until the next call or until the process ends. Its other clocks, and those
-// of all other processes, stay right. The node stands still for some milliseconds.
-// It returns an error that wraps ErrUnavailable where that cannot be done.
+// SkewClock offsets the wall clock of a running node by whole seconds, until the next call or until the process exits.
+// The node's other clocks and all other processes are unaffected. The node is paused for a few milliseconds. If this
+// machine cannot skew clocks, the error wraps ErrUnavailable.
 func (n *Node) SkewClock(by time.Duration) error {
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("skew clock: not root: %w", ErrUnavailable)
@@ -65,7 +63,7 @@ func (n *Node) SkewClock(by time.Duration) error {
 	return fmt.Errorf("skew clock of node %d: the node was reading the clock on each of %d attempts", n.PID(), skewTries)
 }
 
-// skewOnce stops the process and writes, unless a thread is reading the clock.
+// skewOnce pauses the process and patches its vDSO. It returns false without patching if a thread is reading the clock.
 func (n *Node) skewOnce(by time.Duration) (done bool, err error) {
 	if err := n.Pause(); err != nil {
 		return false, err
@@ -106,7 +104,7 @@ func openVDSO(pid int) (*vdso, error) {
 	return v, nil
 }
 
-// find reads where the vDSO lies.
+// find reads the address range of the vDSO from /proc/PID/maps.
 func (v *vdso) find(pid int) error {
 	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", pid))
 	if err != nil {
@@ -125,7 +123,7 @@ func (v *vdso) find(pid int) error {
 	return fmt.Errorf("no vDSO: %w", ErrUnavailable)
 }
 
-// locate finds clock_gettime by the symbols of the vDSO.
+// locate looks up clock_gettime in the symbol table of the vDSO.
 func (v *vdso) locate() error {
 	image := make([]byte, v.high-v.low)
 	if _, err := v.memory.ReadAt(image, int64(v.low)); err != nil {
@@ -150,14 +148,12 @@ func (v *vdso) locate() error {
 	return nil
 }
 
-// word is the address of the seconds to add: aligned, so that no reader ever
-// sees half of a change.
+// word returns the address that holds the skew in seconds. It is 8-byte aligned so that reads are never torn.
 func (v *vdso) word() uint64 {
 	return (v.function + uint64(len(skewedClock)) + 7) &^ 7
 }
 
-// occupied reports whether a thread of the stopped process is in the vDSO, where
-// its code must not change.
+// occupied reports whether a thread of the stopped process is executing in the vDSO, which makes patching unsafe.
 func (v *vdso) occupied(pid int) (bool, error) {
 	tasks, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/syscall", pid))
 	if err != nil || len(tasks) == 0 {
@@ -170,7 +166,7 @@ func (v *vdso) occupied(pid int) (bool, error) {
 		}
 		fields := strings.Fields(string(text))
 		at, err := strconv.ParseUint(fields[len(fields)-1], 0, 64)
-		if err != nil { // "running": it has not stopped yet
+		if err != nil { // the file reads "running": the thread has not stopped yet
 			return true, nil
 		}
 		if at >= v.low && at < v.high {

@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// SkewClock would set the wall clock of a running node off; it can do so on
-// Linux on amd64 only.
+// SkewClock returns ErrUnavailable: skewing a node's wall clock is supported only on linux/amd64.
 func (n *Node) SkewClock(time.Duration) error {
 	return fmt.Errorf("skew clock: %w", ErrUnavailable)
 }

@@ -17,21 +17,20 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// ErrNoLeader says that no node led in time.
+// ErrNoLeader means that no node became leader in time.
 var ErrNoLeader = errors.New("timed out waiting for a leader")
 
-// ClusterOptions say which cluster to run.
+// ClusterOptions configures a Cluster.
 type ClusterOptions struct {
 	Binary string   // path of the holdfast binary
-	Dir    string   // of data and certificates
-	Data   []string // data folders, one for each node; default n1, n2, n3 in Dir
-	Flags  []string // more flags of `holdfast serve`, for all nodes
-	// Network is where the nodes run: node i on its host i, clients on host 3.
-	// Then the nodes prove to each other who they are. Nil: on loopback
-	// addresses, in the clear.
+	Dir    string   // directory for data and certificates
+	Data   []string // data directory of each node; default n1, n2, n3 in Dir
+	Flags  []string // extra flags for `holdfast serve`, passed to all nodes
+	// Network is where the nodes run: node i on host i, and clients on host 3. The nodes then use mutual TLS. If
+	// Network is nil, they run on loopback addresses without TLS.
 	Network      *Network
 	ReadyTimeout time.Duration // how long a start may take; default 2 min
-	// Proxy, if not nil, carries what nodes on loopback say to each other.
+	// Proxy, if not nil, carries the peer traffic of nodes that run on loopback.
 	Proxy *Proxy
 	// Adjust, if not nil, may change the options of node i, except its flags.
 	Adjust func(i int, o *Options)
@@ -40,23 +39,21 @@ type ClusterOptions struct {
 // clusterSize is the number of nodes of a Cluster.
 const clusterSize = 3
 
-// peerPort is that of a node on a Network, until it moves.
+// peerPort is the peer port of a node on a Network, until Move assigns another.
 const peerPort = 4568
 
-// Cluster is three brokers that are members of one cluster: n1, n2 and n3. Its
-// methods may be called by several goroutines, but those that start and end a
-// process by one at a time for each node.
+// Cluster is a cluster of three brokers: n1, n2 and n3. Its methods are safe for concurrent use, except that calls that
+// start or stop the same node's process must not overlap.
 type Cluster struct {
 	nodes      []*Node
 	options    ClusterOptions
-	peers      []string   // address of each node
-	listens    []string   // where each listens behind a Proxy
-	identities [][]string // flags by which each proves who it is
-	moves      int        // how often a node was given another address
+	peers      []string   // advertised peer address of each node
+	listens    []string   // address on which each node listens behind the Proxy
+	identities [][]string // peer authentication flags of each node
+	moves      int        // number of calls to Move so far
 }
 
-// StartCluster starts the processes and waits until all nodes are ready. If that
-// takes too long, they are gone when StartCluster returns.
+// StartCluster starts the processes and waits until all nodes are ready. On timeout, it kills them before it returns.
 func StartCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 	c, err := NewCluster(ctx, o)
 	if err != nil {
@@ -111,8 +108,8 @@ func (c *Cluster) addNode(ctx context.Context, address string) error {
 	return nil
 }
 
-// Spare appends a node that is no member and has yet to be started; see Add. The command lines of
-// the others do not name it. The cluster must run on loopback.
+// Spare appends a node that is not yet a member and has not been started; see Add. The command lines of the other nodes
+// do not list it. The cluster must run on loopback.
 func (c *Cluster) Spare(ctx context.Context) (*Node, error) {
 	if c.options.Network != nil {
 		return nil, errors.New("the network has no host for a spare node")
@@ -129,7 +126,7 @@ func (c *Cluster) Spare(ctx context.Context) (*Node, error) {
 	return n, nil
 }
 
-// setPeer gives node i the address of its peer port, and a proxy before it if there is to be one.
+// setPeer sets the peer address of node i, and puts the Proxy, if any, in front of that address.
 func (c *Cluster) setPeer(i int, address string) (err error) {
 	c.peers[i], c.listens[i] = address, address
 	if c.options.Proxy != nil {
@@ -140,9 +137,9 @@ func (c *Cluster) setPeer(i int, address string) (err error) {
 
 func nodeName(i int) string { return fmt.Sprint("n", i+1) }
 
-// peerAddresses chooses addresses for the peer ports, which every node must know
-// before any listens. On loopback an address of its own for each cluster keeps
-// the ports from being taken meanwhile; on a network all have the given port.
+// peerAddresses chooses the peer addresses, which all nodes must know before any of them listens. On loopback, each
+// cluster gets its own IP addresses so that no other process takes the ports in the meantime. On a Network, all nodes
+// use the given port.
 func peerAddresses(ctx context.Context, network *Network, port int) ([]string, error) {
 	var addresses []string
 	for i, host := range loopbackHosts(clusterSize) {
@@ -160,7 +157,7 @@ func peerAddresses(ctx context.Context, network *Network, port int) ([]string, e
 	return addresses, nil
 }
 
-// identityFlags are those by which node i proves who it is.
+// identityFlags returns the peer authentication flags of node i, creating its certificate if needed.
 func (c *Cluster) identityFlags(ctx context.Context, i int) ([]string, error) {
 	if c.options.Network == nil {
 		return []string{"--insecure-peers"}, nil
@@ -186,8 +183,7 @@ func (c *Cluster) identityFlags(ctx context.Context, i int) ([]string, error) {
 	}, nil
 }
 
-// Start starts the processes that are not running and waits until all nodes are
-// ready.
+// Start starts the processes that are not running and waits until all nodes are ready.
 func (c *Cluster) Start(ctx context.Context) error {
 	err := c.each(func(n *Node) error {
 		if n.Running() {
@@ -201,7 +197,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 	return c.each(func(n *Node) error { return n.AwaitReady(ctx) })
 }
 
-// each calls f for all nodes at once.
+// each calls f concurrently for every node and joins the errors.
 func (c *Cluster) each(f func(*Node) error) error {
 	errs := make([]error, len(c.nodes))
 	var calls sync.WaitGroup
@@ -212,15 +208,15 @@ func (c *Cluster) each(f func(*Node) error) error {
 	return errors.Join(errs...)
 }
 
-// Kill ends all processes at once, with SIGKILL.
+// Kill sends SIGKILL to all nodes concurrently and waits until they have exited.
 func (c *Cluster) Kill() error {
 	return c.each(func(n *Node) error { return n.Kill() })
 }
 
-// Nodes are n1, n2, n3 and any spares.
+// Nodes returns n1, n2, n3 and any spare nodes.
 func (c *Cluster) Nodes() []*Node { return c.nodes }
 
-// Others are all nodes but one.
+// Others returns all nodes except the given one.
 func (c *Cluster) Others(but *Node) []*Node {
 	var others []*Node
 	for _, n := range c.nodes {
@@ -231,7 +227,7 @@ func (c *Cluster) Others(but *Node) []*Node {
 	return others
 }
 
-// Endpoints are the URLs of the API ports.
+// Endpoints returns the URL of each node's API port.
 func (c *Cluster) Endpoints() []string {
 	var endpoints []string
 	for _, n := range c.nodes {
@@ -240,12 +236,11 @@ func (c *Cluster) Endpoints() []string {
 	return endpoints
 }
 
-// statusPoll is how often nodes are asked for their status.
+// statusPoll is the interval at which node status is polled.
 const statusPoll = 20 * time.Millisecond
 
-// Leader waits until one of the given nodes, by default of all, leads, and
-// returns it. One that was replaced but does not know it yet is not taken for the
-// leader as long as its successor answers. It returns ErrNoLeader when ctx ends.
+// Leader waits until one of the given nodes (by default, any node) is the leader, and returns it. A deposed leader that
+// has not yet stepped down is ignored as long as its successor responds. Leader returns ErrNoLeader when ctx is done.
 func (c *Cluster) Leader(ctx context.Context, among ...*Node) (*Node, error) {
 	if len(among) == 0 {
 		among = c.nodes
@@ -260,7 +255,7 @@ func (c *Cluster) Leader(ctx context.Context, among ...*Node) (*Node, error) {
 	}
 }
 
-// leader is the node that leads in the latest term that any of them knows.
+// leader returns the ready leader of the highest term that any of the given nodes reports, or nil.
 func (c *Cluster) leader(ctx context.Context, among []*Node) *Node {
 	var mu sync.Mutex
 	var leader *Node
@@ -286,8 +281,7 @@ func (c *Cluster) leader(ctx context.Context, among []*Node) *Node {
 	return leader
 }
 
-// AwaitCaughtUp waits until all nodes are ready and have applied what the leader
-// has by now, and ctx has not ended.
+// AwaitCaughtUp waits until all nodes are ready and have reached the leader's current applied index, or ctx is done.
 func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
 	leader, err := c.Leader(ctx)
 	if err != nil {
@@ -310,7 +304,7 @@ func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
 	})
 }
 
-// Transport makes HTTP requests from where clients of the cluster are.
+// Transport returns an HTTP transport that dials from the clients' host.
 func (c *Cluster) Transport() *http.Transport {
 	t := &http.Transport{MaxIdleConnsPerHost: 64, DisableCompression: true}
 	if c.options.Network != nil {
@@ -319,8 +313,8 @@ func (c *Cluster) Transport() *http.Transport {
 	return t
 }
 
-// loopbackHosts returns n loopback addresses that nobody else is likely to use: at 127.0.0.1
-// others may take the ports of a node that is down. Only Linux has more than that one.
+// loopbackHosts returns n random loopback addresses. On 127.0.0.1, another process could take the ports of a node that
+// is down. Only Linux has further loopback addresses, so other systems get 127.0.0.1.
 func loopbackHosts(n int) []string {
 	if runtime.GOOS != "linux" {
 		return slices.Repeat([]string{"127.0.0.1"}, n)

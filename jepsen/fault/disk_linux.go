@@ -17,20 +17,19 @@ const (
 	ioctlFreeze   = 0xc0045877 // FIFREEZE
 	ioctlThaw     = 0xc0045878 // FITHAW
 	ioctlShutdown = 0x8004587d // EXT4_IOC_SHUTDOWN
-	shutdownNow   = 2          // EXT4_GOING_FLAGS_NOLOGFLUSH: what is not synced is lost
+	shutdownNow   = 2          // EXT4_GOING_FLAGS_NOLOGFLUSH: unsynced data is lost
 )
 
-// Disk is a small ext4 file system of its own, in a file that is mounted. All
-// that was synced is in the file, so that a power failure can be played.
+// Disk is a small ext4 file system in a loop-mounted image file. All synced data is in the image, which makes it
+// possible to simulate a power failure.
 type Disk struct {
 	image  string
 	mount  string
 	frozen *os.File
 }
 
-// NewDisk makes a file system of the given size (at least 8 MiB) in dir and
-// mounts it. It returns an error that wraps ErrUnavailable where that cannot be
-// done: it needs Linux, root, loop devices and mkfs.ext4. The caller must Close it.
+// NewDisk creates and mounts a file system of the given size (at least 8 MiB) in dir. It needs Linux, root, loop
+// devices and mkfs.ext4; without them the error wraps ErrUnavailable. The caller must Close the disk.
 func NewDisk(dir string, size int64) (*Disk, error) {
 	if os.Geteuid() != 0 {
 		return nil, fmt.Errorf("mount disk: not root: %w", ErrUnavailable)
@@ -60,9 +59,8 @@ func NewDisk(dir string, size int64) (*Disk, error) {
 	return d, nil
 }
 
-// attach mounts the image by a loop device that nobody has used for it. A mount
-// namespace that somebody made meanwhile keeps the file system from before, with its
-// device, and mount would take that again.
+// attach mounts the image through a fresh loop device. A mount namespace created since the previous mount keeps the old
+// file system and its loop device alive, and mount would otherwise reuse them.
 func (d *Disk) attach() error {
 	output, err := detach(exec.Command("losetup", "--find", "--show", d.image)).Output()
 	if err != nil {
@@ -70,7 +68,7 @@ func (d *Disk) attach() error {
 	}
 	device := strings.TrimSpace(string(output))
 	err = command(context.Background(), "mount", "-o", "noatime", device, d.mount)
-	return errors.Join(err, command(context.Background(), "losetup", "--detach", device)) // when it is unmounted
+	return errors.Join(err, command(context.Background(), "losetup", "--detach", device)) // takes effect at unmount
 }
 
 // Path returns where the file system is mounted.
@@ -79,8 +77,7 @@ func (d *Disk) Path() string { return d.mount }
 // Image returns the file that holds the raw volume.
 func (d *Disk) Image() string { return d.image }
 
-// Fill takes all space but the given number of bytes away, in a file of its own,
-// so that writes meet ENOSPC. Free gives it back.
+// Fill allocates a ballast file that leaves only left bytes free, so that writes fail with ENOSPC. Free undoes it.
 func (d *Disk) Fill(left int64) error {
 	var s unix.Statfs_t
 	if err := unix.Statfs(d.mount, &s); err != nil {
@@ -100,7 +97,7 @@ func (d *Disk) Fill(left int64) error {
 	return nil
 }
 
-// Free takes the ballast of Fill away.
+// Free removes the ballast file that Fill created.
 func (d *Disk) Free() error {
 	if err := os.Remove(d.ballast()); err != nil {
 		return fmt.Errorf("free disk: %w", err)
@@ -110,7 +107,7 @@ func (d *Disk) Free() error {
 
 func (d *Disk) ballast() string { return filepath.Join(d.mount, "ballast") }
 
-// Freeze makes every write and sync wait until Thaw: a disk that stalls.
+// Freeze simulates a stalled disk: every write and sync blocks until Thaw.
 func (d *Disk) Freeze() error {
 	f, err := os.Open(d.mount)
 	if err != nil {
@@ -123,7 +120,7 @@ func (d *Disk) Freeze() error {
 	return nil
 }
 
-// Thaw ends Freeze.
+// Thaw undoes Freeze.
 func (d *Disk) Thaw() error {
 	if d.frozen == nil {
 		return nil
@@ -136,11 +133,10 @@ func (d *Disk) Thaw() error {
 	return nil
 }
 
-// Break makes every later read, write and sync fail with EIO, and loses what was
-// not synced. Whoever still has files open meets the errors; Remount brings the
-// disk back as after a power failure. A sync that is under way meanwhile may be
-// told success for what is lost (the kernel did so in 7 of 150 tries), so a
-// process whose power fails is paused first.
+// Break discards unsynced data and makes every later read, write and sync fail with EIO, including on files that are
+// already open. Remount then restores the disk as after a power failure. A sync that is in progress during Break may
+// report success for lost data (the kernel did so in 7 of 150 tries), so pause the process first when simulating a
+// power failure.
 func (d *Disk) Break() error {
 	f, err := os.Open(d.mount)
 	if err != nil {
@@ -153,8 +149,7 @@ func (d *Disk) Break() error {
 	return nil
 }
 
-// Remount takes the disk away and brings it back, which replays its journal. All
-// processes that have files open on it must be gone.
+// Remount unmounts and mounts the disk, which replays its journal. No process may have files open on it.
 func (d *Disk) Remount() error {
 	if err := d.unmount(); err != nil {
 		return fmt.Errorf("remount disk: %w", err)
@@ -165,7 +160,7 @@ func (d *Disk) Remount() error {
 	return nil
 }
 
-// Close thaws and unmounts the disk. The image stays, for whoever wants to look.
+// Close thaws and unmounts the disk. The image file is kept for inspection.
 func (d *Disk) Close() error {
 	thawed := d.Thaw()
 	if err := d.unmount(); err != nil {

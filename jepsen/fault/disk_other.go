@@ -4,35 +4,35 @@ package fault
 
 import "fmt"
 
-// Disk is a file system of its own; there is none but on Linux.
+// Disk is a stub: disk faults are supported only on Linux.
 type Disk struct{}
 
 // NewDisk returns ErrUnavailable.
 func NewDisk(string, int64) (*Disk, error) { return nil, fmt.Errorf("mount disk: %w", ErrUnavailable) }
 
-// Path returns where the file system is mounted.
+// Path returns "" on this platform.
 func (*Disk) Path() string { return "" }
 
-// Image returns the file that holds the raw volume.
+// Image returns "" on this platform.
 func (*Disk) Image() string { return "" }
 
-// Fill takes space away.
+// Fill returns ErrUnavailable.
 func (*Disk) Fill(int64) error { return ErrUnavailable }
 
-// Free gives the space back.
+// Free returns ErrUnavailable.
 func (*Disk) Free() error { return ErrUnavailable }
 
-// Freeze makes writes wait.
+// Freeze returns ErrUnavailable.
 func (*Disk) Freeze() error { return ErrUnavailable }
 
-// Thaw ends Freeze.
+// Thaw returns ErrUnavailable.
 func (*Disk) Thaw() error { return ErrUnavailable }
 
-// Break makes the disk fail.
+// Break returns ErrUnavailable.
 func (*Disk) Break() error { return ErrUnavailable }
 
-// Remount brings it back.
+// Remount returns ErrUnavailable.
 func (*Disk) Remount() error { return ErrUnavailable }
 
-// Close unmounts it.
+// Close returns ErrUnavailable.
 func (*Disk) Close() error { return ErrUnavailable }

@@ -1,16 +1,12 @@
-// Package fault breaks what a broker stands on: its process, its disk, its clock
-// and its network.
+// Package fault injects faults into a broker's process, disk, clock and network.
 //
-// Node runs `holdfast serve` as a process of its own, kills, pauses, stops and
-// restarts it on the same data folder and ports, and sets its clock off. Cluster is
-// three of them. The functions of file.go damage files of a stopped node as a power
-// failure or a bad disk does. Disk is a small file system of its own, which can run
-// full, freeze, or lose all that was not synced. Network is hosts for nodes, whose
-// links can be cut, slowed and made to lose packets; Proxy cuts and slows links on
-// loopback, without root. Cgroup starves or freezes a process, and Failpoint holds one
-// at a named place of its code.
+// Node runs `holdfast serve` as a child process. It can kill, pause and stop the process, restart it on the same data
+// directory and ports, and skew its clock. Cluster manages three Nodes. The functions in file.go corrupt the files of a
+// stopped node as a power failure or a bad disk would. Disk is a small dedicated file system that can fill up, freeze,
+// or lose all unsynced data. Network provides hosts whose links can be cut, slowed or made lossy; Proxy cuts and slows
+// links on loopback, without root. Cgroup starves a process of CPU or freezes it, and Failpoint stops a process at a
+// named point in its code.
 //
-// The package knows the broker by its command line and its HTTP ports alone, and
-// may be used by the tests of every room. It logs nothing; what the process
-// wrote is in Node.Output.
+// The package uses only the broker's command line and HTTP ports, and the tests of any package may import it. It logs
+// nothing; Node.Output returns the output of the process.
 package fault

@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// FailpointVariable names the socket for ArmFailpoint in the environment of a node.
+// FailpointVariable is the environment variable that gives a node the socket path used by ArmFailpoint.
 const FailpointVariable = "FAILPOINT_SOCKET"
 
-// CheckFailpoints returns an error that wraps ErrUnavailable if a program has no failpoints.
+// CheckFailpoints returns an error that wraps ErrUnavailable if the binary was built without failpoints.
 func CheckFailpoints(binary string) error {
 	info, err := buildinfo.ReadFile(binary)
 	if err != nil {
@@ -26,14 +26,14 @@ func CheckFailpoints(binary string) error {
 	return fmt.Errorf("the binary was built without -tags failpoint: %w", ErrUnavailable)
 }
 
-// Failpoint is a place in the code of a running node at which something is to happen. Package
-// failpoint has the names and actions.
+// Failpoint is an armed fault-injection point in the code of a running node. Package failpoint defines the names of the
+// points and the actions.
 type Failpoint struct {
 	conn    net.Conn
 	reached chan struct{}
 }
 
-// ArmFailpoint gives a point an action, until Close or the end of the process.
+// ArmFailpoint attaches an action to a failpoint until Close is called or the node's process exits.
 func ArmFailpoint(ctx context.Context, socket, point, action string) (*Failpoint, error) {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "unix", socket)
 	if err != nil {
@@ -56,8 +56,8 @@ func ArmFailpoint(ctx context.Context, socket, point, action string) (*Failpoint
 	return f, nil
 }
 
-// Reached is closed when the node has come to the point.
+// Reached returns a channel that is closed when the node hits the failpoint.
 func (f *Failpoint) Reached() <-chan struct{} { return f.reached }
 
-// Close takes the action away, and lets go on what waits at the point.
+// Close disarms the failpoint and releases any goroutines that are blocked at it.
 func (f *Failpoint) Close() error { return f.conn.Close() }

@@ -8,9 +8,8 @@ import (
 	"path/filepath"
 )
 
-// NewestFile returns the file below dir whose name sorts last, of those that begin with
-// a number. Segments of a log are named by their first index, so it is the one that was
-// written last.
+// NewestFile returns the file under dir that sorts last among those whose names begin with a digit. Log segments are
+// named after their first index, so this is the most recently written segment.
 func NewestFile(dir string) (string, error) {
 	newest := ""
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
@@ -29,7 +28,7 @@ func NewestFile(dir string) (string, error) {
 	return newest, nil
 }
 
-// Truncate cuts the last bytes off a file: a write that a power failure tore.
+// Truncate removes the last bytes of a file, to simulate a write torn by a power failure.
 func Truncate(path string, bytes int64) error {
 	size, err := fileSize(path)
 	if err != nil {
@@ -44,8 +43,7 @@ func Truncate(path string, bytes int64) error {
 	return nil
 }
 
-// Append writes bytes after the end of a file: a write that a power failure
-// left unfinished.
+// Append adds bytes to the end of a file, to simulate a write left unfinished by a power failure.
 func Append(path string, bytes []byte) error {
 	size, err := fileSize(path)
 	if err != nil {
@@ -54,8 +52,7 @@ func Append(path string, bytes []byte) error {
 	return overwrite(path, size, bytes)
 }
 
-// ZeroTail fills the last bytes of a file with zeros: blocks that a file system
-// allotted and never wrote.
+// ZeroTail zeroes the last bytes of a file, to simulate blocks that the file system allocated but never wrote.
 func ZeroTail(path string, bytes int64) error {
 	size, err := fileSize(path)
 	if err != nil {
@@ -67,7 +64,7 @@ func ZeroTail(path string, bytes int64) error {
 	return overwrite(path, size-bytes, make([]byte, bytes))
 }
 
-// FlipBit changes one bit (0 to 7) of the byte at offset: a bad disk.
+// FlipBit inverts one bit (0 to 7) of the byte at offset, to simulate disk corruption.
 func FlipBit(path string, offset int64, bit uint) error {
 	b := []byte{0}
 	f, err := os.Open(path)

@@ -8,12 +8,12 @@ import (
 	"strings"
 )
 
-// The methods of this file change the members as an operator does, by holdfast member through
-// the node via, and return when the change is done. They are called by one goroutine at a time,
-// and count among those that start and end the process of n. A node stays among Nodes and keeps
-// its API and admin ports. Only n gets a new command line: those of the others grow old.
+// The methods in this file change cluster membership as an operator would, by running `holdfast member` against the
+// node via, and return when the change is complete. They must not run concurrently with each other or with other calls
+// that start or stop n. A node stays in Nodes and keeps its API and admin ports. Only n gets a new command line; the
+// command lines of the other nodes become outdated.
 
-// Remove takes a node out of the cluster, and stops it if it runs.
+// Remove removes n from the cluster and stops it if it is running.
 func (c *Cluster) Remove(ctx context.Context, n, via *Node) error {
 	if _, err := via.Ask(ctx, "member", "remove", c.Name(n)); err != nil || !n.Running() {
 		return err
@@ -25,7 +25,7 @@ func (c *Cluster) Remove(ctx context.Context, n, via *Node) error {
 	return err
 }
 
-// Add starts a node that is no member on an empty folder, and takes it in.
+// Add starts the non-member n with an empty data directory and adds it to the cluster.
 func (c *Cluster) Add(ctx context.Context, n, via *Node) error {
 	if err := n.Wipe(); err != nil {
 		return err
@@ -33,7 +33,7 @@ func (c *Cluster) Add(ctx context.Context, n, via *Node) error {
 	return c.enter(ctx, "add", n, via)
 }
 
-// Replace kills a member, takes its data away, and brings it back empty.
+// Replace kills the member n, deletes its data and has it rejoin as an empty node.
 func (c *Cluster) Replace(ctx context.Context, n, via *Node) error {
 	if err := n.Wipe(); err != nil {
 		return err
@@ -41,7 +41,7 @@ func (c *Cluster) Replace(ctx context.Context, n, via *Node) error {
 	return c.enter(ctx, "replace", n, via)
 }
 
-// Move brings a member that does not run back with its data, at another peer address.
+// Move restarts the stopped member n with its existing data at a new peer address.
 func (c *Cluster) Move(ctx context.Context, n, via *Node) error {
 	c.moves++
 	addresses, err := peerAddresses(ctx, c.options.Network, peerPort+c.moves)
@@ -55,7 +55,7 @@ func (c *Cluster) Move(ctx context.Context, n, via *Node) error {
 	return c.enter(ctx, "move", n, via)
 }
 
-// enter starts a node, announces it by a subcommand of holdfast member, and waits until it is ready.
+// enter starts n, runs the `holdfast member` subcommand named by action for it, and waits until n is ready.
 func (c *Cluster) enter(ctx context.Context, action string, n, via *Node) error {
 	c.SetMember(n)
 	if err := n.Launch(ctx); err != nil {
@@ -71,7 +71,7 @@ func (c *Cluster) enter(ctx context.Context, action string, n, via *Node) error 
 	return n.AwaitReady(ctx)
 }
 
-// SetAlone has the next process of a node run as a single node, without a peer port.
+// SetAlone configures n to run as a single node, without a peer port, from its next start.
 func (c *Cluster) SetAlone(n *Node) {
 	n.options.Flags = append([]string{"--node", c.Name(n)}, c.options.Flags...)
 	if c.options.Network != nil {
@@ -79,7 +79,7 @@ func (c *Cluster) SetAlone(n *Node) {
 	}
 }
 
-// SetMember has the next process of a node run with the present addresses of all in --cluster.
+// SetMember configures n to list the current addresses of all nodes in --cluster from its next start.
 func (c *Cluster) SetMember(n *Node) {
 	var targets []string
 	for i := range c.peers {
@@ -92,12 +92,12 @@ func (c *Cluster) SetMember(n *Node) {
 	}
 }
 
-// Name is that of a node in its cluster.
+// Name returns the name of n in the cluster, such as "n1".
 func (c *Cluster) Name(n *Node) string { return nodeName(slices.Index(c.nodes, n)) }
 
 func (c *Cluster) target(i int) string { return nodeName(i) + "=" + c.peers[i] }
 
-// Wipe kills the process, if it runs, and removes the data folder.
+// Wipe kills the process if it is running and removes the data directory.
 func (n *Node) Wipe() error {
 	if err := n.Kill(); err != nil {
 		return err
@@ -105,8 +105,7 @@ func (n *Node) Wipe() error {
 	return os.RemoveAll(n.DataDir())
 }
 
-// Ask runs a subcommand of holdfast against the admin port, from where clients are, and returns
-// what it has printed.
+// Ask runs a holdfast subcommand against the node's admin port from the clients' host, and returns its output.
 func (n *Node) Ask(ctx context.Context, arguments ...string) (printed string, err error) {
 	run := func() (err error) {
 		printed, err = commandOutput(ctx, n.options.Binary, append(arguments, "--admin", n.Admin())...)

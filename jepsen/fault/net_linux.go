@@ -13,14 +13,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// mtu is that of the hosts' devices: large, since every packet costs the router
-// two system calls.
+// mtu is the MTU of the hosts' TUN devices. It is large because every packet costs the router two system calls.
 const mtu = 32 << 10
 
-// Network is a network of hosts whose links can be cut, slowed and made to lose
-// packets, each way on its own. Each host is a network namespace with one TUN
-// device; the packets between them are carried by this process. Nothing of it can
-// be seen outside, and nothing is left when the processes are gone.
+// Network is a virtual network whose links can be cut, slowed or made lossy, separately in each direction. Each host is
+// a network namespace with one TUN device, and this process routes the packets between them. The network is invisible
+// from outside and leaves nothing behind when the processes exit.
 type Network struct {
 	hosts  []*Host
 	router *router
@@ -33,9 +31,8 @@ type Host struct {
 	device    *os.File
 }
 
-// NewNetwork makes a network of so many hosts, at most 250. It returns an error
-// that wraps ErrUnavailable where that cannot be done: it needs root and
-// /dev/net/tun. Seed decides which packets are lost. The caller must Close it.
+// NewNetwork creates a network with the given number of hosts, at most 250. It needs root and /dev/net/tun; without
+// them the error wraps ErrUnavailable. seed determines which packets are lost. The caller must Close the network.
 func NewNetwork(hosts int, seed uint64) (*Network, error) {
 	if os.Geteuid() != 0 {
 		return nil, fmt.Errorf("create network: not root: %w", ErrUnavailable)
@@ -60,11 +57,10 @@ func NewNetwork(hosts int, seed uint64) (*Network, error) {
 	return n, nil
 }
 
-// Host returns a host by number, from 0 on.
+// Host returns host i, counting from 0.
 func (n *Network) Host(i int) *Host { return n.hosts[i] }
 
-// Set says how the link from one host to another is. The way back is a link of
-// its own.
+// Set configures the link from one host to another. The reverse direction is a separate link.
 func (n *Network) Set(from, to *Host, l Link) { n.router.set(from.address, to.address, l) }
 
 // Isolate cuts the links between h and others, both ways.
@@ -75,10 +71,10 @@ func (n *Network) Isolate(h *Host, others ...*Host) {
 	}
 }
 
-// Heal makes all links good.
+// Heal clears the faults on all links.
 func (n *Network) Heal() { n.router.heal() }
 
-// Close takes the network away. Processes in it lose all connections.
+// Close destroys the network. Processes in it lose all their connections.
 func (n *Network) Close() {
 	n.router.close()
 	for _, h := range n.hosts {
@@ -86,11 +82,10 @@ func (n *Network) Close() {
 	}
 }
 
-// Address is the IP address of the host.
+// Address returns the IP address of the host.
 func (h *Host) Address() string { return h.address.String() }
 
-// Dial connects to an address of the network as a client on this host. It is for
-// http.Transport.
+// Dial connects from this host to an address on the network. It can be used as http.Transport.DialContext.
 func (h *Host) Dial(ctx context.Context, network, address string) (conn net.Conn, err error) {
 	err = h.inside(func() error {
 		conn, err = (&net.Dialer{}).DialContext(ctx, network, address)
@@ -108,14 +103,14 @@ func (h *Host) Listen(network, address string) (l net.Listener, err error) {
 	return l, err
 }
 
-// inside runs f in a thread that is on the host: what it opens and starts is on
-// the host for ever.
+// inside runs f on a thread in the host's network namespace. Sockets and processes that f creates stay in that
+// namespace.
 func (h *Host) inside(f func() error) error {
 	return h.visit(func() error { return unix.Setns(int(h.namespace.Fd()), unix.CLONE_NEWNET) }, f)
 }
 
-// visit runs f in a thread that enter has taken to the host. The thread comes back and lives
-// on: the nodes that it has ever started would end with it.
+// visit runs f on a thread that enter has moved into the host's namespace. The thread then moves back and is kept
+// alive, because its exit would kill every node that it has started (Pdeathsig).
 func (h *Host) visit(enter, f func() error) error {
 	done := make(chan error, 1)
 	go func() {
@@ -139,7 +134,7 @@ func (h *Host) visit(enter, f func() error) error {
 	return <-done
 }
 
-// open makes the namespace and the device of the host.
+// open creates the host's network namespace and TUN device.
 func (h *Host) open() error {
 	unshare := func() error { return unix.Unshare(unix.CLONE_NEWNET) }
 	return h.visit(unshare, func() (err error) {
@@ -170,7 +165,7 @@ func (h *Host) openDevice() error {
 	return nil
 }
 
-// configure gives the device its address, and takes it and lo up.
+// configure assigns the host's address to the TUN device, and brings that device and the loopback interface up.
 func (h *Host) configure() error {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {

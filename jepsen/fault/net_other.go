@@ -8,8 +8,7 @@ import (
 	"net"
 )
 
-// Network is a network of hosts whose links can be cut; there is none but on
-// Linux.
+// Network is a stub: virtual networks are supported only on Linux.
 type Network struct{}
 
 // Host is one host of a Network.
@@ -20,28 +19,28 @@ func NewNetwork(int, uint64) (*Network, error) {
 	return nil, fmt.Errorf("create network: %w", ErrUnavailable)
 }
 
-// Host returns a host by number.
+// Host returns nil on this platform.
 func (*Network) Host(int) *Host { return nil }
 
-// Set says how the link from one host to another is.
+// Set does nothing on this platform.
 func (*Network) Set(_, _ *Host, _ Link) {}
 
-// Isolate cuts the links between a host and others.
+// Isolate does nothing on this platform.
 func (*Network) Isolate(*Host, ...*Host) {}
 
-// Heal makes all links good.
+// Heal does nothing on this platform.
 func (*Network) Heal() {}
 
-// Close takes the network away.
+// Close does nothing on this platform.
 func (*Network) Close() {}
 
-// Address is the IP address of the host.
+// Address returns "" on this platform.
 func (*Host) Address() string { return "" }
 
-// Dial connects to an address of the network.
+// Dial returns ErrUnavailable.
 func (*Host) Dial(context.Context, string, string) (net.Conn, error) { return nil, ErrUnavailable }
 
-// Listen listens at an address of the host.
+// Listen returns ErrUnavailable.
 func (*Host) Listen(string, string) (net.Listener, error) { return nil, ErrUnavailable }
 
 func (*Host) inside(func() error) error { return ErrUnavailable }

@@ -9,18 +9,17 @@ import (
 	"time"
 )
 
-// Link is what happens to packets from one host to another. The zero value is a
-// good link.
+// Link describes the faults applied to packets from one host to another. The zero value is a healthy link.
 type Link struct {
-	Cut       bool          // they are lost
-	Loss      float64       // this part of them is lost
-	Delay     time.Duration // they arrive that much later
-	Jitter    time.Duration // and up to that much more, in any order
-	Duplicate float64       // this part of them arrives twice
-	Rate      int           // bytes a second; 0: no limit
+	Cut       bool          // drop all packets
+	Loss      float64       // fraction of packets that are dropped
+	Delay     time.Duration // latency added to every packet
+	Jitter    time.Duration // maximum random extra latency; can reorder packets
+	Duplicate float64       // fraction of packets that are delivered twice
+	Rate      int           // bandwidth in bytes per second; 0 means unlimited
 }
 
-// transmission is how long so many bytes keep the link busy.
+// transmission returns the time needed to send the given number of bytes at l.Rate.
 func (l Link) transmission(bytes int) time.Duration {
 	if l.Rate == 0 {
 		return 0
@@ -28,10 +27,10 @@ func (l Link) transmission(bytes int) time.Duration {
 	return time.Duration(bytes) * time.Second / time.Duration(l.Rate)
 }
 
-// maxQueued is how long a packet waits for a link with a Rate before it is lost.
+// maxQueued is the longest queueing delay on a rate-limited link. Packets that would wait longer are dropped.
 const maxQueued = time.Second
 
-// maxPacket bounds the packets that are read.
+// maxPacket is the size of the buffer into which packets are read.
 const maxPacket = 64 << 10
 
 // router carries packets between the devices of hosts.
@@ -42,13 +41,13 @@ type router struct {
 	mu     sync.Mutex
 	random *rand.Rand
 	links  map[[2]netip.Addr]Link
-	busy   map[[2]netip.Addr]time.Time // until when, of links with a Rate
+	busy   map[[2]netip.Addr]time.Time // time until which each rate-limited link is busy
 	late   latePackets
-	wake   chan struct{} // an earlier packet is in late, or the router is closed
+	wake   chan struct{} // signaled when a packet is added to late or the router is closed
 	closed bool
 }
 
-// latePacket is one on its way over a link with a delay.
+// latePacket is a packet in transit on a link with a delay.
 type latePacket struct {
 	due   time.Time
 	to    io.Writer
@@ -67,8 +66,8 @@ func (p *latePackets) Pop() any {
 	return last
 }
 
-// newRouter starts to carry IPv4 packets between devices, each of which is the
-// host with its address. Seed decides which packets are lost.
+// newRouter starts routing IPv4 packets between the devices, which are keyed by host address. seed determines which
+// packets are lost.
 func newRouter(devices map[netip.Addr]io.ReadWriteCloser, seed uint64) *router {
 	r := &router{
 		devices: devices, links: map[[2]netip.Addr]Link{}, wake: make(chan struct{}, 1),
@@ -81,7 +80,7 @@ func newRouter(devices map[netip.Addr]io.ReadWriteCloser, seed uint64) *router {
 	return r
 }
 
-// read carries what a host sends, until its device is closed.
+// read routes the packets that a host sends, until its device is closed.
 func (r *router) read(from netip.Addr, device io.Reader) {
 	packet := make([]byte, maxPacket)
 	for {
@@ -124,11 +123,11 @@ func (r *router) carry(from, to netip.Addr, packet []byte) {
 	}
 	r.mu.Unlock()
 	if !lost && delay == 0 {
-		_, _ = device.Write(packet) // a full queue loses packets, as in life
+		_, _ = device.Write(packet) // a full queue drops the packet, as on a real network
 	}
 }
 
-// postpone has a copy of a packet delivered later. The caller holds mu.
+// postpone schedules a copy of the packet for delivery after delay. The caller must hold mu.
 func (r *router) postpone(delay time.Duration, to io.Writer, packet []byte) {
 	heap.Push(&r.late, latePacket{time.Now().Add(delay), to, append([]byte(nil), packet...)})
 	r.signal()
@@ -158,7 +157,7 @@ func (r *router) deliverLate() {
 	}
 }
 
-// deliverDue delivers what is due, and says how long it is until the next.
+// deliverDue delivers the packets that are due and returns the time until the next one is due.
 func (r *router) deliverDue() (wait time.Duration, closed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -172,21 +171,21 @@ func (r *router) deliverDue() (wait time.Duration, closed bool) {
 	return time.Hour, r.closed
 }
 
-// set says how the link from one host to another is, one way.
+// set configures the link from one host to another, in that direction only.
 func (r *router) set(from, to netip.Addr, l Link) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.links[[2]netip.Addr{from, to}] = l
 }
 
-// heal makes all links good.
+// heal clears the faults on all links.
 func (r *router) heal() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	clear(r.links)
 }
 
-// close closes the devices and ends the router.
+// close closes the devices and waits for the router's goroutines to exit.
 func (r *router) close() {
 	r.mu.Lock()
 	r.closed = true

@@ -21,36 +21,35 @@ import (
 	"holdfast.internal/internal/lib/orphan"
 )
 
-// ErrNotReady says that a node ran but did not become ready in time.
+// ErrNotReady means that a node started but did not become ready in time.
 var ErrNotReady = errors.New("timed out waiting for the node to become ready")
 
-// ErrEnded says that a node ended by itself before it was ready.
+// ErrEnded means that a node exited on its own before it was ready.
 var ErrEnded = errors.New("node exited before it was ready")
 
-// ErrUnavailable says that a fault cannot be injected on this machine, and why.
+// ErrUnavailable means that a fault cannot be injected on this machine. The wrapping error gives the reason.
 var ErrUnavailable = errors.New("fault not available on this machine")
 
-// readyPoll is how often a starting node is asked whether it is ready.
+// readyPoll is the interval at which a starting node is polled for readiness.
 const readyPoll = 5 * time.Millisecond
 
-// Options say which node to run.
+// Options configures a Node.
 type Options struct {
 	Binary       string         // path of the holdfast binary
-	DataDir      string         // --data
-	Flags        []string       // more flags of `holdfast serve`
+	DataDir      string         // value of the --data flag
+	Flags        []string       // extra flags for `holdfast serve`
 	Wrapper      []string       // a command that execs the binary, such as nohup; nil for none
-	Env          []string       // more environment, KEY=VALUE
-	Output       io.Writer      // gets a copy of all that the process writes; nil for none
+	Env          []string       // extra environment variables, as KEY=VALUE
+	Output       io.Writer      // receives a copy of the process's output; may be nil
 	ReadyTimeout time.Duration  // how long a start may take; default 2 min
-	Host         *Host          // where the process runs; nil: on this machine
-	Client       *Host          // from where it is asked whether it is ready; nil: from this machine
-	Detached     bool           // neither Ctrl-C nor the HOLDFAST_ variables of this process reach it
-	OnExit       func(code int) // hears of each end that Kill or Terminate did not ask for; nil for none
+	Host         *Host          // virtual host on which the process runs; nil for this machine
+	Client       *Host          // virtual host from which the node is probed; nil for this machine
+	Detached     bool           // shields the node from Ctrl-C and from inherited HOLDFAST_ variables
+	OnExit       func(code int) // called on each exit not requested by Kill or Terminate; may be nil
 }
 
-// Node is one broker, whose process may come and go. Its methods may be called
-// by several goroutines, but those that start and end the process by one at a
-// time.
+// Node is one broker, across restarts of its process. Its methods are safe for concurrent use, except that calls that
+// start or stop the process must not overlap.
 type Node struct {
 	options Options
 	encrypt bool
@@ -58,20 +57,19 @@ type Node struct {
 	http    *http.Client
 
 	mu       sync.Mutex
-	endpoint string // kept over restarts
+	endpoint string // URL of the API port; unchanged across restarts
 	admin    string
-	process  *process // the newest one; nil before the first
+	process  *process // most recent process; nil before the first start
 }
 
 // process is one run of the binary.
 type process struct {
 	cmd      *exec.Cmd
-	ended    chan struct{} // closed when the process is gone
-	signaled atomic.Bool   // it was killed, or asked to stop
+	ended    chan struct{} // closed when the process has exited
+	signaled atomic.Bool   // set when the process is sent SIGKILL or SIGTERM
 }
 
-// NewNode returns a node whose process has yet to be started, by Launch or
-// Restart.
+// NewNode returns a node that has not been started. Start it with Launch or Restart.
 func NewNode(o Options) *Node {
 	if o.ReadyTimeout == 0 {
 		o.ReadyTimeout = 2 * time.Minute
@@ -83,9 +81,8 @@ func NewNode(o Options) *Node {
 	return n
 }
 
-// Start runs a new node on ports that the kernel chooses and waits until it is
-// ready. If it is not, the process is gone when Start returns. The process ends
-// with the one that started it.
+// Start runs a new node on ports chosen by the kernel and waits until it is ready. If the node does not become ready,
+// its process has exited by the time Start returns. The node also dies when the calling process exits.
 func Start(ctx context.Context, o Options) (*Node, error) {
 	n := NewNode(o)
 	if err := n.Restart(ctx); err != nil {
@@ -94,9 +91,9 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	return n, nil
 }
 
-// Restart starts the process again, on the same data and ports, and waits until
-// it is ready. If it is not, the process is gone when Restart returns; the error
-// wraps ErrEnded or ErrNotReady and has the end of the output in its text.
+// Restart starts the process again with the same data and ports, and waits until it is ready. If the node does not
+// become ready, its process has exited by the time Restart returns, and the error wraps ErrEnded or ErrNotReady and
+// includes the tail of the output.
 func (n *Node) Restart(ctx context.Context) error {
 	if err := n.Launch(ctx); err != nil {
 		return err
@@ -104,8 +101,7 @@ func (n *Node) Restart(ctx context.Context) error {
 	return n.AwaitReady(ctx)
 }
 
-// Launch starts the process again without waiting until it is ready, only until
-// it listens. The process must not be running.
+// Launch starts the process and waits until it listens, but not until it is ready. The process must not be running.
 func (n *Node) Launch(ctx context.Context) error {
 	if n.Running() {
 		return fmt.Errorf("launch node in %s: it is already running", n.options.DataDir)
@@ -134,12 +130,11 @@ func (n *Node) Launch(ctx context.Context) error {
 	}
 }
 
-// SetBinary replaces the program that the next process runs. It counts among the
-// methods that start and end the process.
+// SetBinary sets the binary to run from the next start. It must not overlap with calls that start or stop the process.
 func (n *Node) SetBinary(path string) { n.options.Binary = path }
 
-// SetEncrypted adds --encrypt to the flags of all later processes, which need a master key
-// and a new or encrypted data directory. It counts among the methods that start and end the process.
+// SetEncrypted adds --encrypt to all later starts, which then need a master key and a new or encrypted data directory.
+// It must not overlap with calls that start or stop the process.
 func (n *Node) SetEncrypted() { n.encrypt = true }
 
 // announcement is what `holdfast serve --json` writes when it listens.
@@ -148,7 +143,7 @@ type announcement struct {
 	Admin string `json:"admin"`
 }
 
-// spawn starts the process. The channel yields its announcement and is closed.
+// spawn starts the process. The returned channel yields the process's announcement, if any, and is then closed.
 func (n *Node) spawn() (*process, <-chan announcement, error) {
 	line := slices.Concat(n.options.Wrapper, []string{n.options.Binary}, n.arguments())
 	cmd := exec.Command(line[0], line[1:]...)
@@ -191,7 +186,7 @@ func (n *Node) spawn() (*process, <-chan announcement, error) {
 	return p, announced, nil
 }
 
-// readStdout reads until the process ends: a pipe that nobody reads would stop it.
+// readStdout decodes the announcement, then drains stdout until the process exits, since a full pipe would block it.
 func (n *Node) readStdout(stdout io.ReadCloser, announced chan<- announcement) {
 	defer func() { _ = stdout.Close() }()
 	copied := io.TeeReader(stdout, n.sink())
@@ -221,7 +216,7 @@ func (n *Node) arguments() []string {
 	return append(arguments, n.options.Flags...)
 }
 
-// detach keeps the signals of the terminal and the user's settings for holdfast from a command.
+// detach shields cmd from terminal signals and removes the user's HOLDFAST_ variables from its environment.
 func detach(cmd *exec.Cmd) *exec.Cmd {
 	cmd.SysProcAttr = cmp.Or(cmd.SysProcAttr, &syscall.SysProcAttr{})
 	cmd.SysProcAttr.Setpgid = true
@@ -229,7 +224,7 @@ func detach(cmd *exec.Cmd) *exec.Cmd {
 	return cmd
 }
 
-// command runs a program to its end.
+// command runs an external command and waits for it to exit.
 func command(ctx context.Context, name string, arguments ...string) error {
 	_, err := commandOutput(ctx, name, arguments...)
 	return err
@@ -262,8 +257,8 @@ func (n *Node) startError(reason error) error {
 	return fmt.Errorf("start node in %s: %w; its last output was:\n%s", n.options.DataDir, reason, n.Output())
 }
 
-// AwaitReady waits until GET /health/ready says 200. If that takes longer than
-// Options.ReadyTimeout or ctx, the process is killed.
+// AwaitReady waits until GET /health/ready returns 200. If Options.ReadyTimeout or ctx expires first, it kills the
+// process.
 func (n *Node) AwaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, n.options.ReadyTimeout)
 	defer cancel()
@@ -284,7 +279,7 @@ func (n *Node) AwaitReady(ctx context.Context) error {
 	}
 }
 
-// Ready reports whether the node says that it is ready.
+// Ready reports whether GET /health/ready returns 200.
 func (n *Node) Ready(ctx context.Context) bool {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, n.Endpoint()+"/health/ready", nil)
 	if err != nil {
@@ -312,14 +307,13 @@ func (n *Node) Admin() string {
 	return n.admin
 }
 
-// DataDir returns the data folder.
+// DataDir returns the data directory.
 func (n *Node) DataDir() string { return n.options.DataDir }
 
-// Output returns the last 64 KiB that the node wrote, all its processes taken
-// together.
+// Output returns the last 64 KiB of the node's output, across restarts.
 func (n *Node) Output() string { return n.output.String() }
 
-// PID returns the id of the newest process, 0 before the first.
+// PID returns the ID of the most recent process, or 0 before the first start.
 func (n *Node) PID() int {
 	if p := n.current(); p != nil {
 		return p.cmd.Process.Pid
@@ -327,7 +321,7 @@ func (n *Node) PID() int {
 	return 0
 }
 
-// Running reports whether the process is there, paused or not.
+// Running reports whether the process exists, even if it is paused.
 func (n *Node) Running() bool {
 	p := n.current()
 	if p == nil {
@@ -361,8 +355,7 @@ func (n *Node) signal(s syscall.Signal) error {
 	return nil
 }
 
-// Kill ends the process with SIGKILL and waits until it is gone. It is no error
-// if it was gone already.
+// Kill sends SIGKILL and waits until the process has exited. It returns nil if the process had already exited.
 func (n *Node) Kill() error {
 	if err := n.signal(syscall.SIGKILL); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return err
@@ -373,8 +366,7 @@ func (n *Node) Kill() error {
 	return nil
 }
 
-// Pause stops the process with SIGSTOP, until Resume. When it returns, nothing of
-// the process runs any more.
+// Pause suspends the process with SIGSTOP until Resume is called. It returns once every thread has stopped.
 func (n *Node) Pause() error {
 	if err := n.signal(syscall.SIGSTOP); err != nil {
 		return err
@@ -382,14 +374,13 @@ func (n *Node) Pause() error {
 	return awaitStopped(n.PID())
 }
 
-// Resume lets a paused process go on.
+// Resume continues a paused process with SIGCONT.
 func (n *Node) Resume() error { return n.signal(syscall.SIGCONT) }
 
 // Terminate asks the process to stop, with SIGTERM, and does not wait.
 func (n *Node) Terminate() error { return n.signal(syscall.SIGTERM) }
 
-// Wait waits until the process is gone and returns its exit code; -1 if a signal
-// ended it.
+// Wait waits until the process has exited and returns its exit code, or -1 if a signal killed it.
 func (n *Node) Wait(ctx context.Context) (int, error) {
 	p := n.current()
 	if p == nil {
@@ -403,8 +394,7 @@ func (n *Node) Wait(ctx context.Context) (int, error) {
 	}
 }
 
-// Stop asks the process to stop and returns its exit code. If ctx ends first,
-// the process is killed.
+// Stop sends SIGTERM, waits for the process and returns its exit code. If ctx is done first, the process is killed.
 func (n *Node) Stop(ctx context.Context) (int, error) {
 	if err := n.Terminate(); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return 0, err

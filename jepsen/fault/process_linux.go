@@ -8,15 +8,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ProcessAttributes makes a node end with the process that started it, even if
-// that is killed.
+// ProcessAttributes returns attributes that make a child process die with its parent, even if the parent is killed.
 func ProcessAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 }
 
-// awaitStopped returns when every thread of the child has stopped, or when the
-// child has ended: SIGSTOP only asks for it. Nothing is taken from whoever waits
-// for the end of the child.
+// awaitStopped waits until every thread of the child has stopped or the child has exited, because SIGSTOP is
+// asynchronous. WNOWAIT leaves the exit status for the goroutine that waits for the child.
 func awaitStopped(pid int) error {
 	for {
 		err := unix.Waitid(unix.P_PID, pid, nil, unix.WSTOPPED|unix.WEXITED|unix.WNOWAIT, nil)

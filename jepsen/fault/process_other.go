@@ -4,9 +4,8 @@ package fault
 
 import "syscall"
 
-// ProcessAttributes leaves all as it is: only Linux can end a child with its
-// parent.
+// ProcessAttributes returns default attributes: only Linux can make a child die with its parent.
 func ProcessAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{} }
 
-// awaitStopped does not wait: a child stops soon after it was asked to.
+// awaitStopped does not wait on this platform. It relies on the child stopping soon after SIGSTOP.
 func awaitStopped(int) error { return nil }

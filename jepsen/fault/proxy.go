@@ -12,35 +12,35 @@ import (
 	"time"
 )
 
-// Proxy carries the connections between the nodes of a Cluster on loopback, so that each link
-// can be cut and slowed, each way on its own, without root. It sees streams, not packets: a cut
-// holds bytes back until it ends, and Loss and Duplicate do nothing.
+// Proxy carries the peer connections of a Cluster on loopback, so that links can be cut or slowed, separately in each
+// direction, without root. It works on streams, not packets: a cut holds bytes back until the link is healed, and Loss
+// and Duplicate have no effect.
 //
-// Members learn each other's addresses from the log, so all reach a node at the same one. Which
-// link a connection belongs to is read from its hello.
+// Members learn each other's addresses from the Raft log, so they all reach a node at the same address. The proxy
+// therefore identifies the sender of a connection from its hello message.
 type Proxy struct {
-	ctx     context.Context // ends with Close
+	ctx     context.Context // canceled by Close
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
 	mu      sync.Mutex
 	random  *rand.Rand
 	links   map[way]Link
-	busy    map[way]time.Time // until when, of links with a Rate
+	busy    map[way]time.Time // time until which each rate-limited link is busy
 	changed chan struct{}     // closed and replaced when links change
 }
 
-// way is from one node to another, by name.
+// way identifies one direction of a link by the names of its nodes.
 type way struct{ from, to string }
 
-// NewProxy returns a proxy for ClusterOptions. Seed decides the jitter. The caller must Close it.
+// NewProxy returns a proxy for ClusterOptions. seed determines the jitter. The caller must Close the proxy.
 func NewProxy(seed uint64) *Proxy {
 	p := &Proxy{random: rand.New(rand.NewPCG(seed, 0)), links: map[way]Link{}, busy: map[way]time.Time{}, changed: make(chan struct{})}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	return p
 }
 
-// Set says how the link from one node to another is. The way back is a link of its own.
+// Set configures the link from one node to another. The reverse direction is a separate link.
 func (p *Proxy) Set(from, to string, l Link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -50,13 +50,13 @@ func (p *Proxy) Set(from, to string, l Link) {
 	p.changed = make(chan struct{})
 }
 
-// Close ends all connections.
+// Close closes all listeners and connections.
 func (p *Proxy) Close() {
 	p.cancel()
 	p.running.Wait()
 }
 
-// front returns a new address that leads to the peer port of a node.
+// front listens on a new address, which it returns, and forwards its connections to the node's peer port at target.
 func (p *Proxy) front(node, target string) (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -68,14 +68,14 @@ func (p *Proxy) front(node, target string) (string, error) {
 			if conn, err := l.Accept(); err == nil {
 				p.running.Go(func() { p.connect(conn, node, target) })
 			} else {
-				time.Sleep(readyPoll) // out of descriptors, or closed
+				time.Sleep(readyPoll) // out of file descriptors, or the listener is closed
 			}
 		}
 	})
 	return l.Addr().String(), nil
 }
 
-// connect carries one connection until either side ends it.
+// connect proxies one connection until either side closes it.
 func (p *Proxy) connect(caller net.Conn, node, target string) {
 	ctx, cancel := context.WithCancel(p.ctx)
 	defer cancel()
@@ -97,8 +97,8 @@ func (p *Proxy) connect(caller net.Conn, node, target string) {
 	p.carry(ctx, way{sender, node}, said, called)
 }
 
-// peekSender finds the name in a hello: after seven bytes come cluster and sender, each behind
-// a byte with its length.
+// peekSender returns the sender's name from the hello message without consuming it. After the first seven bytes come
+// the cluster and the sender, each prefixed with a one-byte length.
 func peekSender(r *bufio.Reader) (string, error) {
 	start, end := 0, 7
 	for range 2 {
@@ -115,7 +115,7 @@ func peekSender(r *bufio.Reader) (string, error) {
 	return string(b[start:]), nil
 }
 
-// carry copies one way. It reads ahead, so that the delays of a stream do not add up.
+// carry copies one direction of a connection. It reads ahead so that the delays of successive chunks do not add up.
 func (p *Proxy) carry(ctx context.Context, w way, from io.Reader, to io.Writer) {
 	underWay := make(chan latePacket, 16)
 	p.running.Go(func() {
@@ -123,7 +123,7 @@ func (p *Proxy) carry(ctx context.Context, w way, from io.Reader, to io.Writer) 
 		buffer := make([]byte, 16<<10)
 		for {
 			n, err := from.Read(buffer)
-			select { // the end of the stream is under way too, as an empty piece
+			select { // the end of the stream is delayed too, as an empty chunk
 			case underWay <- latePacket{due: p.due(w, n), bytes: bytes.Clone(buffer[:n])}:
 			case <-ctx.Done():
 				return
@@ -143,7 +143,7 @@ func (p *Proxy) carry(ctx context.Context, w way, from io.Reader, to io.Writer) 
 	}
 }
 
-// due is when so many bytes arrive that leave now.
+// due returns the arrival time of size bytes that are sent now.
 func (p *Proxy) due(w way, size int) time.Time {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -152,7 +152,8 @@ func (p *Proxy) due(w way, size int) time.Time {
 	return p.busy[w].Add(l.Delay + time.Duration(p.random.Int64N(int64(l.Jitter)+1)))
 }
 
-// await waits until the link is good, or is not cut and the time has come; false if ctx ends first.
+// await waits until the link is healthy, or until due has passed and the link is not cut. It returns false if ctx is
+// done first.
 func (p *Proxy) await(ctx context.Context, w way, due time.Time) bool {
 	for {
 		p.mu.Lock()

@@ -10,50 +10,50 @@ import (
 	"time"
 )
 
-// statusTimeout is how long a node may take over its status.
+// statusTimeout is the timeout of a request to a node's admin port.
 const statusTimeout = 5 * time.Second
 
-// Status is a part of what GET /status on the admin port says.
+// Status is a subset of the response to GET /status on the admin port.
 type Status struct {
 	Node      string
-	ClusterID string `json:"cluster_id"` // "" before the node is of a cluster
+	ClusterID string `json:"cluster_id"` // "" until the node belongs to a cluster
 	Encrypted bool
 	Ready     bool
-	Reasons   []string // why it is not
-	SendsHeld []string `json:"sends_held"` // why sends are held back
+	Reasons   []string // why the node is not ready
+	SendsHeld []string `json:"sends_held"` // why sends are being throttled
 	Role      string
 	Term      uint64
 	Groups    []struct {
-		Applied, First uint64 // indexes: of the state, and of the first entry in the log
-		Snapshot       uint64 // index of the newest one
+		Applied, First uint64 // applied index, and index of the first entry in the log
+		Snapshot       uint64 // index of the newest snapshot
 		ParkedPolls    int    `json:"parked_polls"`
 		Digests        []Digest
 	}
 	Members []Member
-	Totals  struct{ Visible int } // messages of all queues
+	Totals  struct{ Visible int } // total across all queues
 	Disk    struct {
 		FreeBytes       int64 `json:"free_bytes"`
 		Segments        int
 		SegmentBytes    int64 `json:"segment_bytes"`
-		SnapshotPauseUS int64 `json:"snapshot_pause_us"` // the longest
+		SnapshotPauseUS int64 `json:"snapshot_pause_us"` // longest pause caused by a snapshot
 	}
 	Memory struct {
 		LimitBytes uint64 `json:"limit_bytes"`
 	}
 	Time struct {
-		Cluster    int64 `json:"cluster_ms"`     // since the epoch
-		WallOffset int64 `json:"wall_offset_ms"` // of the node's wall clock from cluster time
+		Cluster    int64 `json:"cluster_ms"`     // cluster time in ms since the Unix epoch
+		WallOffset int64 `json:"wall_offset_ms"` // offset of the node's wall clock from cluster time, in ms
 	}
 }
 
 // Member is what a node knows of a member of its cluster.
 type Member struct {
 	Name     string
-	ID       string // in raft
+	ID       string // Raft server ID
 	Suffrage string // voter or nonvoter
 	Peer     string // address of its peer port
 	Up       bool
-	Reason   string // why it is not
+	Reason   string // why the member is not up
 	Applied  uint64
 }
 
@@ -76,7 +76,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) { return getJSON[Stat
 // Digest asks the node for the digest of its whole state.
 func (n *Node) Digest(ctx context.Context) (Digest, error) { return getJSON[Digest](ctx, n, "digest") }
 
-// getJSON reads a route of the node's admin port.
+// getJSON fetches a route from the node's admin port and decodes the JSON response.
 func getJSON[T any](ctx context.Context, n *Node, route string) (T, error) {
 	var s T
 	if !n.Running() {

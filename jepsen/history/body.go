@@ -7,21 +7,21 @@ import (
 	"strings"
 )
 
-// Name identifies the one send that a body belongs to.
+// Name uniquely identifies the send that produced a message body.
 type Name struct {
-	Run     string // of the run; letters and digits
-	Process int    // of the sender
-	Counter int    // rises by one with each send of the process
+	Run     string // ID of the run; letters and digits only
+	Process int    // number of the sending client
+	Counter int    // incremented with each send of that client
 }
 
-// filler is what bodies are padded with: characters that codecs get wrong.
+// filler pads message bodies. It consists of characters that codecs tend to mishandle.
 const filler = "abc\r\n\t\"\\&quot;<é漢😀>%41+/{}[]=;'~ "
 
-// Forbidden is a character that SQS refuses in a body.
+// Forbidden is a character that SQS rejects in a message body.
 const Forbidden = "\x00"
 
-// Body returns the body that names n, at least size bytes long and at most a
-// few bytes longer: run.process.counter.filler.crc32.
+// Body returns a message body of the form run.process.counter.filler.crc32 that encodes n. It is at least size bytes
+// long and at most a few bytes longer.
 func Body(n Name, size int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s.%d.%d.", n.Run, n.Process, n.Counter)
@@ -37,8 +37,7 @@ func Body(n Name, size int) string {
 	return fmt.Sprintf("%s.%08x", b.String(), crc32.ChecksumIEEE([]byte(b.String())))
 }
 
-// ParseBody returns the name in a body, or an error if a byte of it is not what
-// Body wrote.
+// ParseBody returns the Name encoded in body, or an error if body differs from what Body produced.
 func ParseBody(body string) (Name, error) {
 	end := strings.LastIndexByte(body, '.')
 	if end < 0 {

@@ -2,14 +2,14 @@ package history
 
 // The operations of queue controls and event source mappings.
 const (
-	Pause  Kind = "pause"  // PausedUntil set to "forever"
-	Resume Kind = "resume" // PausedUntil set to 0
-	Defer  Kind = "defer"  // the message of Handle deferred by Visibility
-	Park   Kind = "park"   // Group parked by the consumer that has Handle or, without one, by an operator
-	Unpark Kind = "unpark" // Group unparked, and its head retried
+	Pause  Kind = "pause"  // sets PausedUntil to "forever"
+	Resume Kind = "resume" // sets PausedUntil to 0
+	Defer  Kind = "defer"  // defers the message with Handle for the duration in Visibility
+	Park   Kind = "park"   // parks Group, as the consumer that holds Handle or, if Handle is empty, as an operator
+	Unpark Kind = "unpark" // unparks Group and retries its first message
 
-	// Invocation is a request of an event source mapping to the harness's function. It arrived at
-	// Call with Messages, and the response was not sent before Return. Text is how the function
-	// behaved, and Names are the IDs of the messages for which it reported success.
+	// Invocation is a request from an event source mapping to the harness's function. The request arrived at Call with
+	// Messages, and the response was sent no earlier than Return. Text describes how the function behaved, and Names
+	// holds the IDs of the messages for which it reported success.
 	Invocation Kind = "invocation"
 )

@@ -9,8 +9,7 @@ import (
 	"time"
 )
 
-// invoke is the "t" of the first line of an operation; that of the second is
-// its Outcome.
+// invoke is the "t" field of an operation's first line. In the second line, "t" is the operation's Outcome.
 const invoke Outcome = "invoke"
 
 // line is one line of a history.
@@ -52,7 +51,7 @@ type line struct {
 	Messages  []Delivery `json:"v,omitempty"`
 	Value     string     `json:"value,omitempty"`
 	Names     []string   `json:"names,omitempty"`
-	Counts    *[3]int    `json:"n,omitempty"` // visible, in flight, delayed
+	Counts    *[3]int    `json:"n,omitempty"` // numbers of visible, in-flight and delayed messages
 }
 
 func invokeLine(o Operation) line {
@@ -84,8 +83,8 @@ func completionLine(o Operation) line {
 	return l
 }
 
-// Read returns the operations of a recorded history by ID. A last line that was
-// cut off is ignored; operations without an answer are Info.
+// Read returns the operations of a recorded history, indexed by ID. A truncated last line is ignored. Operations
+// without a response have the outcome Info.
 func Read(r io.Reader) ([]Operation, error) {
 	var operations []Operation
 	lines := bufio.NewReader(r)
@@ -107,7 +106,7 @@ func Read(r io.Reader) ([]Operation, error) {
 	}
 }
 
-// apply adds what a line says to the operations read so far.
+// apply merges one line into the operations read so far.
 func apply(operations []Operation, l line) ([]Operation, error) {
 	if l.Type == invoke {
 		if l.ID != int64(len(operations)) {

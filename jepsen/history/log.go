@@ -7,8 +7,7 @@ import (
 	"io"
 )
 
-// Command is one line of "holdfast wal dump". An entry of the log holds one
-// command or more.
+// Command is one line of the output of "holdfast wal dump". A log entry holds one or more commands.
 type Command struct {
 	Index       uint64 `json:"index"`
 	Term        uint64 `json:"term"`
@@ -16,7 +15,7 @@ type Command struct {
 	Kind        string `json:"kind"`
 	Queue       string `json:"queue,omitempty"`
 	Topic       string `json:"topic,omitempty"`
-	Result      string `json:"result,omitempty"` // "" where the dump cannot know it
+	Result      string `json:"result,omitempty"` // "" if the dump cannot determine the result
 }
 
 // ReadLog reads the output of "holdfast wal dump".

@@ -9,19 +9,18 @@ import (
 	"time"
 )
 
-// Recorder writes a history and keeps it. It may be used by many clients at
-// once.
+// Recorder writes a history and also keeps it in memory. It is safe for concurrent use.
 type Recorder struct {
 	start time.Time
 
 	mu         sync.Mutex
 	w          io.Writer
-	operations []Operation // by ID
-	err        error       // the first failure to write
+	operations []Operation // indexed by ID
+	err        error       // first write error
 }
 
-// NewRecorder starts a history at time zero. Every line goes to w at once;
-// io.Discard keeps the history in memory only.
+// NewRecorder starts a history at time zero. Each line is written to w immediately; pass io.Discard to keep the history
+// in memory only.
 func NewRecorder(w io.Writer) *Recorder {
 	return &Recorder{start: time.Now(), w: w}
 }
@@ -29,8 +28,7 @@ func NewRecorder(w io.Writer) *Recorder {
 // Now returns the time since the start of the history.
 func (r *Recorder) Now() time.Duration { return time.Since(r.start) }
 
-// Invoke records that the operations are about to be asked in one request, and
-// returns them with ID and Call set.
+// Invoke records that the operations are about to be sent in one request, and returns them with ID and Call set.
 func (r *Recorder) Invoke(operations ...Operation) []Operation {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -45,8 +43,7 @@ func (r *Recorder) Invoke(operations ...Operation) []Operation {
 	return invoked
 }
 
-// Complete records the answer to operations that Invoke returned; their
-// Outcome and results are set by the caller.
+// Complete records the response to operations returned by Invoke. The caller must have set their Outcome and results.
 func (r *Recorder) Complete(operations ...Operation) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -62,16 +59,15 @@ func (r *Recorder) Complete(operations ...Operation) {
 	}
 }
 
-// Fault records that the harness did something to the product that took no time.
+// Fault records an instantaneous fault injected by the harness.
 func (r *Recorder) Fault(text string) { r.StartFault("", nil, text)() }
 
-// StartFault records that a fault begins to hit some nodes, and returns the function
-// that records its end.
+// StartFault records the start of a fault on the given nodes, and returns a function that records its end.
 func (r *Recorder) StartFault(name string, nodes []string, text string) (end func()) {
 	return r.begin(Operation{Kind: Fault, Fault: name, Nodes: nodes, Text: text})
 }
 
-// Stall records that the harness has stood still for so long, until now.
+// Stall records that the harness has just stalled for the given duration.
 func (r *Recorder) Stall(length time.Duration) { r.begin(Operation{Kind: Stall, Wait: length})() }
 
 func (r *Recorder) begin(o Operation) (end func()) {
@@ -93,8 +89,7 @@ func (r *Recorder) write(l line) {
 	}
 }
 
-// Operations returns the history so far, by ID; operations without an answer
-// are Info.
+// Operations returns the history so far, indexed by ID. Operations without a response have the outcome Info.
 func (r *Recorder) Operations() []Operation {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -1,8 +1,7 @@
-// Package hosts starts the binary the way the world does: from an image with data
-// in it, on a shared folder, behind nohup, with little memory or few descriptors.
+// Package hosts tests the binary in the environments that users run it in: from an image that contains data, on a
+// shared directory, under nohup, and with little memory or few file descriptors.
 //
-// It has tests only (`make hosts`). Each runs in a process of its own, whose mount
-// and network namespaces end with it, if it mounts anything or needs addresses. That
-// needs root, so most of them run in make test-all; a test that cannot run says why.
-// HOLDFAST_BIN names a binary to test in place of a fresh build.
+// It contains only tests (`make hosts`). A test that mounts anything or needs addresses runs in its own process, with
+// mount and network namespaces that disappear when it exits. That needs root, so most of the tests run in `make
+// test-all`; a skipped test gives its reason. Set HOLDFAST_BIN to test an existing binary instead of a fresh build.
 package hosts

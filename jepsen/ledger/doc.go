@@ -1,6 +1,6 @@
-// Package ledger keeps the account of the fault harness: a file with one line of JSON for
-// each run, and for each bug that a run found. Table sums it up.
+// Package ledger keeps the cumulative record of the fault harness: a file with one JSON line for each run and for each
+// bug that a run found. Table summarizes it.
 //
-// A ledger is made to be committed. It takes figures and names from a report, and none of
-// its prose, where paths and addresses of a machine stand.
+// A ledger is meant to be committed, so it takes only numbers and names from a report. It omits the report's free text,
+// which contains machine-specific paths and addresses.
 package ledger

@@ -12,7 +12,7 @@ type Entry struct {
 	Bug *Bug `json:"bug,omitempty"`
 }
 
-// Run is what is kept of a report.
+// Run is the part of a run's report that the ledger keeps.
 type Run struct {
 	Started       time.Time      `json:"started"`
 	Seconds       int            `json:"seconds"`
@@ -25,16 +25,16 @@ type Run struct {
 	Operations    int            `json:"operations"`
 	LeaderChanges int            `json:"leader_changes"`
 	Faults        map[string]int `json:"faults,omitempty"`
-	Violations    map[string]int `json:"violations,omitempty"` // by property
+	Violations    map[string]int `json:"violations,omitempty"` // number of violations per property
 
 	EncryptedNodes int `json:"encrypted_nodes,omitempty"`
 }
 
-// Bug is a bug of the product that the harness found. Whoever mends it writes the line.
+// Bug is a product bug that the harness found. The developer who fixes the bug adds its line to the ledger.
 type Bug struct {
-	Property string `json:"property"` // that was broken
+	Property string `json:"property"` // name of the violated property
 	Text     string `json:"text"`     // what went wrong, in a sentence
-	Test     string `json:"test"`     // that fails without the mend
+	Test     string `json:"test"`     // regression test that fails without the fix
 }
 
 // FromReport returns the entry of a run.

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Append adds an entry to a ledger, which it makes if there is none. Any number of
-// processes may do so at once. A write that fails leaves no half line.
+// Append adds an entry to the ledger at path, creating the file if needed. Several processes may append concurrently. A
+// failed write leaves no partial line.
 func Append(path string, e Entry) error {
 	line, err := json.Marshal(e)
 	if err != nil {
@@ -38,7 +38,7 @@ func appendLine(f *os.File, line []byte) error {
 		if _, err := f.ReadAt(last[:], size-1); err != nil {
 			return err
 		}
-		if last[0] != '\n' { // as some editors leave it
+		if last[0] != '\n' { // some editors drop the final newline
 			line = append([]byte{'\n'}, line...)
 		}
 	}
@@ -84,7 +84,7 @@ func parse(line []byte) (e Entry, err error) {
 	return e, nil
 }
 
-// openLocked opens a file and waits for its lock, which ends when the file is closed.
+// openLocked opens a file and waits for a lock on it. Closing the file releases the lock.
 func openLocked(path string, flag, lock int) (*os.File, error) {
 	f, err := os.OpenFile(path, flag, 0o666)
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"holdfast.internal/jepsen/report"
 )
 
-// totals is the sum of a ledger. A run that ended in an error was not judged to its end:
-// it counts with its verdict and its violations, and with nothing that speaks for the product.
+// totals aggregates a ledger. A run that ended in an error was not fully checked, so only its verdict and violations
+// are counted, and nothing that would count in the product's favor.
 type totals struct {
 	judged                    []*Run
 	bugs                      []*Bug
@@ -64,7 +64,7 @@ func (t *totals) add(r *Run) {
 	}
 }
 
-// onTheClock is how long at least one of the runs was going on. It sorts them.
+// onTheClock returns the wall-clock time during which at least one run was in progress. It sorts runs in place.
 func onTheClock(runs []*Run) (total time.Duration) {
 	slices.SortFunc(runs, func(a, b *Run) int { return a.Started.Compare(b.Started) })
 	var covered time.Time
@@ -114,7 +114,7 @@ func Table(entries []Entry) string {
 	return b.String()
 }
 
-// hours never rounds up.
+// hours formats d in hours, rounded down to two decimals.
 func hours(d time.Duration) string { return fmt.Sprintf("%.2f", d.Truncate(time.Hour/100).Hours()) }
 
 var markdownEscaper = strings.NewReplacer("|", `\|`, "<", "&lt;", "[", `\[`)
@@ -137,13 +137,13 @@ func join[V any](values map[string]V, format func(V) string) string {
 	return strings.Join(items, ", ")
 }
 
-// The lines between which a page shows the table.
+// Marker lines that enclose the table in a Markdown page.
 const (
 	beginMark = "<!-- ledger -->"
 	endMark   = "<!-- end of ledger -->"
 )
 
-// Rewrite replaces the table in a page of Markdown.
+// Rewrite replaces the ledger table in the Markdown page at path.
 func Rewrite(path string, entries []Entry) error {
 	page, err := os.ReadFile(path)
 	if err != nil {
@@ -155,7 +155,7 @@ func Rewrite(path string, entries []Entry) error {
 		return fmt.Errorf("rewrite table: %s must contain the marker lines %s and %s", path, beginMark, endMark)
 	}
 	page = []byte(before + beginMark + "\n\n" + Table(entries) + "\n" + endMark + after)
-	if err := atomicfile.Write(path, page, 0o666); err != nil { // a full disk must not cost the rest of the page
+	if err := atomicfile.Write(path, page, 0o666); err != nil { // atomic, so that a full disk cannot destroy the rest of the page
 		return fmt.Errorf("rewrite table: %w", err)
 	}
 	return nil

@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// block is the commands between two fences.
+// block is a fenced code block of shell commands.
 type block struct {
-	line    int // of the opening fence
+	line    int // line number of the opening fence
 	script  string
-	section string // the level-two heading above it
+	section string // nearest level-two heading above the block
 }
 
-// commandBlocks finds the blocks of a page, those indented in lists too.
+// commandBlocks returns the command blocks of a page, including blocks indented in lists.
 func commandBlocks(markdown string) ([]block, error) {
 	var (
 		blocks                    []block
@@ -49,7 +49,7 @@ var (
 	ampersand    = regexp.MustCompile(`\s&\s*(#.*)?$`)
 )
 
-// cutServe cuts a script around its first serve command, which is empty if there is none.
+// cutServe splits a script around its first `holdfast serve` command. serve is empty if there is none.
 func cutServe(script string) (before, serve, after string) {
 	at := serveCommand.FindStringIndex(script)
 	if at == nil {

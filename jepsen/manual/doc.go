@@ -1,17 +1,15 @@
-// Package manual runs the commands in README.md and docs/, in bash and against real
-// processes. Each page has a test here, which goes through its blocks in order, and
-// arranges and asserts between them. A block that was left out fails the test, and so
-// does a page that no test opens.
+// Package manual runs the commands in README.md and docs/ in bash, against real processes. Each page has a test here
+// that runs its code blocks in order, with setup and assertions between them. The tests fail if a block is never run or
+// a page has no test.
 //
-// A block is fenced as a shell's, or without a language; output belongs into a
-// fence of another language, such as text. The first command that fails ends its
-// block. Variables, functions and the working directory last from block to block.
+// A command block is a fenced code block with a shell language or none; sample output must use another language, such
+// as text. A block stops at its first failing command. Variables, functions and the working directory persist between
+// blocks.
 //
-// A line that begins with "holdfast serve" starts a [Server] in the background, and
-// the block goes on once that listens. Nothing else outlives its block, unless it is
-// run in a [Terminal].
+// A line that begins with "holdfast serve" starts a [Server] in the background, and the block continues once the server
+// listens. No other process outlives its block, unless it runs in a [Terminal].
 //
-// Pages name the addresses and paths of a real site. Each HOST:PORT becomes a free
-// port on a loopback address of the test, and each absolute path outside /dev one
-// in its folder. The default ports are mapped as well, through the environment.
+// Pages use the addresses and paths of a real deployment. Each HOST:PORT is mapped to a free port on one of the test's
+// loopback addresses, and each absolute path outside /dev to a path in the test's directory. The default ports are
+// mapped too, through the environment.
 package manual

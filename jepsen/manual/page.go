@@ -11,26 +11,26 @@ import (
 	"time"
 )
 
-// timeout is how long anything may take on a busy machine.
+// timeout bounds every wait. It is long enough for a busy machine.
 const timeout = 2 * time.Minute
 
-// Page is a page that is being followed. Its methods are for the test's goroutine,
-// and end the test when something goes wrong.
+// Page is a documentation page whose commands a test is running. Its methods must be called from the test's goroutine,
+// and fail the test on any error.
 type Page struct {
 	t      testing.TB
 	file   string
-	blocks []block // yet to be run
+	blocks []block // blocks that have not been run yet
 
-	root         string // what the commands see
-	scratch      string // the binary, outputs and the shell's state
-	network      string // 127.a.b.
+	root         string // directory in which the page's commands work
+	scratch      string // directory for the binary, command output and saved shell state
+	network      string // prefix of the test's loopback addresses: "127.a.b."
 	hosts        map[string]string
 	addresses    map[string]string
 	replacements map[string]string
 	servers      map[string]*Server
 }
 
-// Open reads a Markdown file, whose commands will find binary as holdfast.
+// Open reads a Markdown file. When the page's commands call holdfast, they run the given binary.
 func Open(t testing.TB, file, binary string) *Page {
 	t.Helper()
 	p := &Page{
@@ -54,21 +54,20 @@ func Open(t testing.TB, file, binary string) *Page {
 	return p
 }
 
-// Run runs the next block, which must contain the words and succeed. It returns what
-// the commands wrote to stdout and stderr.
+// Run runs the next block, which must contain the string words and succeed. It returns the combined stdout and stderr.
 func (p *Page) Run(words string) string {
 	p.t.Helper()
 	return p.RunExit(words, 0)
 }
 
-// RunExit is Run for a block that must end with the exit code.
+// RunExit is like Run, but the block must exit with the given code.
 func (p *Page) RunExit(words string, code int) string {
 	p.t.Helper()
 	return p.expect(p.Take(words), code)
 }
 
-// Take returns the next block, which must contain the words, as it is written: for a test
-// that runs it in a way of its own.
+// Take consumes the next block, which must contain the string words, and returns it verbatim without running it. It is
+// for tests that run the block in their own way.
 func (p *Page) Take(words string) string {
 	p.t.Helper()
 	if len(p.blocks) == 0 {
@@ -82,7 +81,7 @@ func (p *Page) Take(words string) string {
 	return next.script
 }
 
-// Shell runs commands of the test's own as if they were a block. They must succeed.
+// Shell runs a script supplied by the test as if it were a block of the page. The script must succeed.
 func (p *Page) Shell(script string) string {
 	p.t.Helper()
 	return p.expect(script, 0)
@@ -97,7 +96,7 @@ func (p *Page) expect(script string, want int) string {
 	return output
 }
 
-// Try is Shell for commands that may fail.
+// Try is like Shell, but returns the exit code instead of requiring success.
 func (p *Page) Try(script string) (output string, code int) {
 	p.t.Helper()
 	for rest := p.localize(script); rest != "" && code == 0; {
@@ -119,7 +118,7 @@ func (p *Page) Try(script string) (output string, code int) {
 	return output, code
 }
 
-// Await waits until done says so.
+// Await polls done until it returns true, and fails the test on timeout.
 func (p *Page) Await(what string, done func() bool) {
 	p.t.Helper()
 	for deadline := time.Now().Add(timeout); !done(); time.Sleep(50 * time.Millisecond) {
@@ -136,8 +135,8 @@ func (p *Page) must(err error) {
 	}
 }
 
-// Section runs the blocks under a level-two heading in a parallel subtest, as for a reader
-// who starts there: with a new directory, new addresses and no variables.
+// Section runs the blocks under a level-two heading in a parallel subtest. Like a reader who starts at that heading,
+// the subtest has a new directory, new addresses and no variables.
 func (p *Page) Section(t *testing.T, heading string, test func(*testing.T, *Page)) {
 	t.Helper()
 	blocks := slices.DeleteFunc(slices.Clone(p.blocks), func(b block) bool { return b.section != heading })

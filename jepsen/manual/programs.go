@@ -6,13 +6,12 @@ import (
 	"path/filepath"
 )
 
-// StandIn has the commands find a bash script under the name of a program: one that wraps
-// the real program, or checks the arguments for one that cannot run here. The script is
-// not mapped.
+// StandIn installs a bash script as the command named program. The script can wrap the real command, or check the
+// arguments of a command that cannot run here. Addresses and paths in the script are not mapped.
 func (p *Page) StandIn(program, script string) {
 	p.t.Helper()
-	// A child writes the file: one that this process has open while another test forks
-	// could not be run ("text file busy").
+	// A child process writes the executable. If this process had it open for writing while another test forked, running
+	// it would fail with "text file busy".
 	text := filepath.Join(p.scratch, program+".txt")
 	p.must(os.WriteFile(text, []byte("#!/usr/bin/env bash\nset -euo pipefail\n"+script+"\n"), 0o600))
 	install := p.start(fmt.Sprintf("command -p install %q %q", text, filepath.Join(p.scratch, program)))
@@ -21,8 +20,8 @@ func (p *Page) StandIn(program, script string) {
 	}
 }
 
-// UseAWS has the commands find the AWS CLI of that path as aws. A call without an
-// --endpoint-url of the test fails before the CLI starts, since it might go to Amazon.
+// UseAWS installs the AWS CLI at path as the aws command. A call whose --endpoint-url is not one of the test's
+// addresses fails before the CLI starts, because it might reach real AWS.
 func (p *Page) UseAWS(path string) {
 	p.t.Helper()
 	p.StandIn("aws", fmt.Sprintf(`[[ " $*" =~ " --endpoint-url "https?"://%s" ]] || { echo "aws $*: no --endpoint-url of the test" >&2; exit 2; }

@@ -7,17 +7,17 @@ import (
 	"syscall"
 )
 
-// Server is a holdfast serve that a page has started. It must log in JSON, as it does
-// by default. Its log is shown if the test fails.
+// Server is a `holdfast serve` process that a page has started. It must log in JSON, which is the default. Its log is
+// printed if the test fails.
 type Server struct {
-	API, Admin string // URLs of its ports
+	API, Admin string // URLs of the API and admin ports
 
 	page    *Page
 	command string
 	shell   *shell
 }
 
-// Server is the one that was last started with the name of a node, n1 by default.
+// Server returns the most recently started server with the given node name. A server's default name is n1.
 func (p *Page) Server(node string) *Server {
 	p.t.Helper()
 	if p.servers[node] == nil {
@@ -26,7 +26,7 @@ func (p *Page) Server(node string) *Server {
 	return p.servers[node]
 }
 
-// launch runs the command, and reports whether it came to listen before it ended.
+// launch runs the command and reports whether the server started listening before it exited.
 func (s *Server) launch() (listens bool) {
 	t := s.page.t
 	t.Helper()
@@ -45,7 +45,7 @@ func (s *Server) launch() (listens bool) {
 	return listens
 }
 
-// register notes name and ports of the node, if it has told them.
+// register records the node's name and ports from its "listening" log line, and reports whether that line was found.
 func (s *Server) register() bool {
 	for line := range strings.Lines(s.Output()) {
 		var told struct{ Msg, Node, API, Admin string }
@@ -57,7 +57,7 @@ func (s *Server) register() bool {
 	return false
 }
 
-// Start runs the command of a server that has ended again, and waits until it listens.
+// Start restarts a server that has exited, and waits until it listens.
 func (s *Server) Start() {
 	s.page.t.Helper()
 	if !s.launch() {
@@ -65,7 +65,7 @@ func (s *Server) Start() {
 	}
 }
 
-// AwaitReady waits until the node says that it is ready.
+// AwaitReady waits until the node's status reports it as ready.
 func (s *Server) AwaitReady() {
 	s.page.t.Helper()
 	client := http.Client{Timeout: timeout}
@@ -86,19 +86,19 @@ func (s *Server) AwaitReady() {
 // Stop sends SIGTERM and returns the exit code.
 func (s *Server) Stop() int { return s.end(syscall.SIGTERM) }
 
-// Kill sends SIGKILL and waits until the process is gone.
+// Kill sends SIGKILL and waits until the process has exited.
 func (s *Server) Kill() { s.end(syscall.SIGKILL) }
 
 func (s *Server) end(signal syscall.Signal) int {
-	_ = s.shell.command.Process.Signal(signal) // it may be gone already
+	_ = s.shell.command.Process.Signal(signal) // the process may have exited already
 	return s.Wait()
 }
 
-// Wait waits for the end of the process and returns its exit code.
+// Wait waits for the process to exit and returns its exit code.
 func (s *Server) Wait() int { return s.shell.wait() }
 
-// PID is the id of the process.
+// PID returns the process ID.
 func (s *Server) PID() int { return s.shell.command.Process.Pid }
 
-// Output is what the process has written since its last start.
+// Output returns what the process has written since its last start.
 func (s *Server) Output() string { return s.shell.output() }

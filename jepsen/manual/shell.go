@@ -10,17 +10,17 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// Variables, functions and the working directory pass from shell to shell through a file.
+// Script prefixes that carry variables, functions and the working directory from one shell to the next in a file.
 const (
 	loadState = `set -aeuo pipefail; if [ -e "$MANUAL_STATE" ]; then . "$MANUAL_STATE"; cd "$PWD"; fi` + "\n"
 	saveState = `trap 'unset SHLVL; { export -p; declare -f; } > "$MANUAL_STATE"' EXIT` + "\n"
 )
 
-// scriptTimeout is how long a script may run. One block can start the AWS CLI six times, which needs
-// up to three seconds of CPU time each, and beside the other tests it may get a twentieth of a core.
+// scriptTimeout is how long a script may run. One block can start the AWS CLI six times, at up to three seconds of CPU
+// time each, and may get only 5% of a core while other tests run.
 const scriptTimeout = 10 * time.Minute
 
-// shell is a bash in a process group of its own, which ends with it.
+// shell is a bash process in its own process group. The group is killed when bash exits.
 type shell struct {
 	page    *Page
 	script  string
@@ -29,7 +29,7 @@ type shell struct {
 	ended   chan struct{}
 }
 
-// start starts a script, which is killed when the test ends.
+// start runs a script in the background. The script is killed when the test ends.
 func (p *Page) start(script string) *shell {
 	p.t.Helper()
 	log, err := os.CreateTemp(p.scratch, "output-")
@@ -43,14 +43,14 @@ func (p *Page) start(script string) *shell {
 	s := &shell{page: p, script: script, command: command, log: log.Name(), ended: make(chan struct{})}
 	go func() {
 		defer close(s.ended)
-		_ = command.Wait()                                      // wait tells the exit code
-		_ = syscall.Kill(-command.Process.Pid, syscall.SIGKILL) // mostly there is nobody left
+		_ = command.Wait()                                      // shell.wait returns the exit code
+		_ = syscall.Kill(-command.Process.Pid, syscall.SIGKILL) // kill leftover children; usually there are none
 	}()
 	p.t.Cleanup(func() { <-s.ended })
 	return s
 }
 
-// environment has nothing of the user's but PATH, and leads away from the default ports.
+// environment returns the variables for a shell. It inherits only PATH, and replaces the default ports with the test's.
 func (p *Page) environment() []string {
 	api := p.Address("127.0.0.1:4566")
 	return []string{
@@ -75,7 +75,7 @@ func (s *shell) running() bool {
 	}
 }
 
-// wait returns the exit code; -1 if a signal ended the shell.
+// wait waits for the shell and returns its exit code, or -1 if a signal killed it.
 func (s *shell) wait() int {
 	s.page.t.Helper()
 	select {

@@ -13,14 +13,14 @@ import (
 )
 
 var (
-	// An IPv4 address or localhost with any port, or any host with a port of Holdfast.
+	// addressForm matches an IPv4 address or localhost with any port, or any host with one of Holdfast's ports.
 	addressForm = regexp.MustCompile(`\b(\d+\.\d+\.\d+\.\d+|localhost):\d+|[\w.-]*:456[678]\b`)
 	pathForm    = regexp.MustCompile(`(^|[\s=<>])["']?/\w[\w./-]*`)
 	urlForm     = regexp.MustCompile(`https?://([\w.\[-]+)`)
 )
 
-// Address is where the page's HOST:PORT is in this test. Each host has a loopback
-// address of its own, so that no outgoing connection takes its ports.
+// Address maps a HOST:PORT written in the page to the address used in this test. Each host gets its own loopback
+// address, so that outgoing connections cannot take its ports.
 func (p *Page) Address(written string) string {
 	p.t.Helper()
 	host, port, err := net.SplitHostPort(written)
@@ -49,8 +49,8 @@ func (p *Page) Address(written string) string {
 	return p.addresses[written]
 }
 
-// Path is where a file of the page is in this test, whose folder is both the root
-// and the first working directory.
+// Path maps a path written in the page into the test's directory, which serves as both the file system root and the
+// initial working directory.
 func (p *Page) Path(written string) string {
 	if strings.HasPrefix(written, p.root) || strings.HasPrefix(written, "/dev/") {
 		return written
@@ -58,16 +58,16 @@ func (p *Page) Path(written string) string {
 	return p.root + string(filepath.Separator) + strings.TrimPrefix(written, "/")
 }
 
-// Replace has all later commands say actual where the page says written: for a
-// placeholder, or for something that the test has set up. Actual is not mapped.
+// Replace substitutes actual for written in all later commands. Use it for placeholders and for resources that the test
+// has set up. Addresses and paths in actual are not mapped.
 func (p *Page) Replace(written, actual string) { p.replacements[written] = actual }
 
-// localize moves a script from the page's site to that of the test.
+// localize applies the replacements to a script and maps its addresses and paths to those of the test.
 func (p *Page) localize(script string) string {
 	p.t.Helper()
-	for _, written := range slices.Backward(slices.Sorted(maps.Keys(p.replacements))) { // each before its prefixes
+	for _, written := range slices.Backward(slices.Sorted(maps.Keys(p.replacements))) { // reverse order tries each string before its prefixes
 		if before, after, found := strings.Cut(script, written); found {
-			return p.localize(before) + p.replacements[written] + strings.TrimPrefix(p.localize("\x00"+after), "\x00") // after begins no word
+			return p.localize(before) + p.replacements[written] + strings.TrimPrefix(p.localize("\x00"+after), "\x00") // the NUL keeps a leading "/" from matching as a new path
 		}
 	}
 	script = addressForm.ReplaceAllStringFunc(script, p.Address)

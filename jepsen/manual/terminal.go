@@ -2,16 +2,16 @@ package manual
 
 import "syscall"
 
-// Terminal is a block of one command that runs until it is interrupted.
+// Terminal is a single command that runs in the background until it is stopped.
 type Terminal struct{ shell *shell }
 
-// Start starts the next block, which must contain the words, and does not wait for its end.
+// Start runs the next block, which must contain the string words, in the background.
 func (p *Page) Start(words string) *Terminal {
 	p.t.Helper()
 	return p.Background(p.Take(words))
 }
 
-// Background is Start for a command of the test's own.
+// Background is like Start, but runs a command supplied by the test.
 func (p *Page) Background(command string) *Terminal {
 	p.t.Helper()
 	shell := p.start("exec " + p.localize(command))
@@ -23,12 +23,12 @@ func (p *Page) Background(command string) *Terminal {
 	return &Terminal{shell}
 }
 
-// Output is what the command has written so far.
+// Output returns what the command has written so far.
 func (t *Terminal) Output() string { return t.shell.output() }
 
-// Stop ends the command, and waits for that. It sends SIGTERM, since tests that were
-// started in the background pass on that SIGINT is ignored.
+// Stop terminates the command and waits for it to exit. It sends SIGTERM because tests started in the background ignore
+// SIGINT, and their child processes inherit that.
 func (t *Terminal) Stop() {
-	_ = t.shell.command.Process.Signal(syscall.SIGTERM) // it may be gone already
+	_ = t.shell.command.Process.Signal(syscall.SIGTERM) // the process may have exited already
 	t.shell.wait()
 }

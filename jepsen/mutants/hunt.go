@@ -22,18 +22,18 @@ import (
 
 const (
 	seeds    = 3
-	runTime  = time.Minute     // of load; it may double for coverage, and a loss shows only after the drain
-	runLimit = 3 * time.Minute // then a run is interrupted
+	runTime  = time.Minute     // load duration; may double to reach coverage, and lost messages show only after the drain
+	runLimit = 3 * time.Minute // a run that takes longer is interrupted
 )
 
 // hunt runs the harness against mutants.
 type hunt struct {
-	harness   string // the program without a patch
+	harness   string // path of the unpatched binary, which runs the harness
 	dir       string
 	everySeed bool
 	simLimit  time.Duration
 
-	building sync.Mutex // one build takes all processors
+	building sync.Mutex // serializes builds, because each uses all CPUs
 	printing sync.Mutex
 	out      io.Writer
 }
@@ -44,7 +44,7 @@ func (h *hunt) say(format string, arguments ...any) {
 	_, _ = fmt.Fprintf(h.out, format+"\n", arguments...)
 }
 
-// all returns the names of the mutants that were not found.
+// all tests the mutants in parallel and returns the names of the undetected mutants.
 func (h *hunt) all(ctx context.Context, mutants []mutant, parallel int) (survivors []string) {
 	found := make([]bool, len(mutants))
 	places := make(chan struct{}, parallel)
@@ -68,7 +68,7 @@ func (h *hunt) all(ctx context.Context, mutants []mutant, parallel int) (survivo
 	return survivors
 }
 
-// one builds a mutant, and reports whether a run finds it.
+// one builds a single mutant and reports whether any run detects it.
 func (h *hunt) one(ctx context.Context, m mutant) (found bool) {
 	if m.simulated() {
 		return h.simulate(ctx, m)
@@ -107,7 +107,7 @@ func (h *hunt) run(ctx context.Context, m mutant, binary string, seed int) (*rep
 	defer cancel()
 	c := exec.CommandContext(ctx, h.harness, "jepsen", "run", "--profile=ci", "--binary", binary, "--out", dir,
 		"--seed", strconv.Itoa(seed), "--time", runTime.String(), "--workloads", strings.Join(m.workloads, ","), faults)
-	// The harness must heal its faults: it gets one interrupt, from here and not from the terminal.
+	// The harness must heal its faults on exit, so it must get exactly one interrupt: ours, not the terminal's.
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	c.Cancel = func() error { return c.Process.Signal(os.Interrupt) }
 	output, ended := c.CombinedOutput()
@@ -122,8 +122,8 @@ func (h *hunt) run(ctx context.Context, m mutant, binary string, seed int) (*rep
 	return &r, nil
 }
 
-// judge reports whether a run has found the mutant. Any other violation may be luck, or a
-// patch that breaks more than it says.
+// judge reports whether a run detected the mutant by violating one of its expected properties. Other violations do not
+// count: they may be chance, or the patch may break more than it claims.
 func (m mutant) judge(r *report.Report) (found bool, text string) {
 	broken := checker.Report{Violations: r.Violations}.Broken()
 	fitting := slices.DeleteFunc(slices.Clone(broken), func(name string) bool { return !slices.Contains(m.properties, name) })

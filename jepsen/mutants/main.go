@@ -1,9 +1,9 @@
-// Command mutants tests the fault harness. It plants the bugs of jepsen/mutants/NN.patch
-// into the broker, one at a time, and fails unless the harness or the simulation finds each:
+// Command mutants tests the fault harness. It plants the bugs in jepsen/mutants/NN.patch into the broker, one at a
+// time, and fails unless the harness or the simulation detects every bug:
 //
 //	go run ./jepsen/mutants [-parallel 3] [-every-seed] [NN ...]
 //
-// It runs in the root of the repository. README.md tells how a patch is written.
+// Run it from the root of the repository. README.md explains how to write a patch.
 package main
 
 import (

@@ -13,16 +13,16 @@ import (
 	"strings"
 )
 
-// mutant is one patch.
+// mutant is a deliberate bug, read from a patch file.
 type mutant struct {
 	name, bug  string
-	properties []string // of which one must be broken
+	properties []string // a run must violate at least one of these to detect the mutant
 	workloads  []string
-	faults     []string // may be none
+	faults     []string // faults to inject; may be empty
 	hunks      []hunk
 }
 
-// load reads the mutants of these names, or all, from a folder.
+// load reads the named mutants from dir, or all mutants if names is empty.
 func load(dir string, names []string) ([]mutant, error) {
 	if len(names) == 0 {
 		files, err := os.ReadDir(dir)
@@ -51,7 +51,7 @@ func load(dir string, names []string) ([]mutant, error) {
 	return mutants, nil
 }
 
-// parse reads a patch, whose head has the form of a mail's.
+// parse reads a patch file, which consists of email-style headers followed by a diff.
 func parse(name, text string) (mutant, error) {
 	message, err := mail.ReadMessage(strings.NewReader(strings.ReplaceAll(text, "\r\n", "\n")))
 	if err != nil {
@@ -65,12 +65,12 @@ func parse(name, text string) (mutant, error) {
 	list := func(field string) []string {
 		return strings.Fields(strings.ReplaceAll(message.Header.Get(field), ",", " "))
 	}
-	diff, _ := io.ReadAll(message.Body) // of a string
+	diff, _ := io.ReadAll(message.Body) // reading from a string cannot fail
 	hunks, err := parseDiff(string(diff))
 	return mutant{name, message.Header.Get("Bug"), list("Found-By"), list("Workloads"), list("Faults"), hunks}, err
 }
 
-// build compiles the program of the working directory into dir, with the hunks as an overlay.
+// build compiles holdfast from the working directory into dir, applying the hunks as an overlay.
 func build(ctx context.Context, dir string, hunks []hunk) (binary string, _ error) {
 	overlay, err := writeOverlay(dir, hunks)
 	if err != nil {
@@ -85,7 +85,7 @@ func build(ctx context.Context, dir string, hunks []hunk) (binary string, _ erro
 	return binary, nil
 }
 
-// writeOverlay returns the file that go build takes with -overlay.
+// writeOverlay writes the patched sources to dir and returns the path of the file to pass to go build -overlay.
 func writeOverlay(dir string, hunks []hunk) (string, error) {
 	sources, err := apply(".", hunks)
 	if err != nil {

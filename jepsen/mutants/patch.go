@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// hunk replaces lines of a file. Both texts begin and end with a line break.
+// hunk replaces the lines old with the lines new in a file. Both texts begin and end with a newline.
 type hunk struct{ file, old, new string }
 
-// parseDiff reads a unified diff of files that exist.
+// parseDiff parses a unified diff. The diff may only modify existing files.
 func parseDiff(diff string) (hunks []hunk, _ error) {
 	var file string
 	var h *hunk // nil between hunks
@@ -42,9 +42,9 @@ func parseDiff(diff string) (hunks []hunk, _ error) {
 	return hunks, nil
 }
 
-// apply returns the changed sources by their paths, and writes nothing. A hunk is placed by
-// its text alone, which must occur once. Git would take the nearest of several places: with
-// so little context that plants another bug without a word.
+// apply returns the patched sources by path, without writing any file. A hunk is located by its text alone, which must
+// occur exactly once. Git would pick the nearest of several matches, which with so little context could silently plant
+// a different bug.
 func apply(root string, hunks []hunk) (map[string]string, error) {
 	sources := map[string]string{}
 	for _, h := range hunks {

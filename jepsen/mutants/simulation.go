@@ -29,10 +29,10 @@ func firstViolation(output string) (seed, violation string) {
 	return "", ""
 }
 
-// simulate reports whether the default generator finds a mutant within the time limit, with a seed
+// simulate reports whether the simulation's default generator detects the mutant within the time limit, using a seed
 // that passes without the mutant.
 func (h *hunt) simulate(ctx context.Context, m mutant) (found bool) {
-	h.building.Lock() // the simulation takes all processors too
+	h.building.Lock() // like a build, the simulation uses all CPUs
 	defer h.building.Unlock()
 	dir, err := filepath.Abs(filepath.Join(h.dir, m.name))
 	if err != nil {
@@ -64,7 +64,7 @@ func (h *hunt) simulate(ctx context.Context, m mutant) (found bool) {
 	return true
 }
 
-// runSimulation runs the simulation's test with more flags of go test.
+// runSimulation runs TestSimulation, passing the extra flags to go test.
 func runSimulation(ctx context.Context, traces string, flags ...string) (output string, _ error) {
 	c := exec.CommandContext(ctx, "go", "test", "./cluster", "-trimpath", "-count=1", "-timeout=0", "-v", "-run=^TestSimulation$")
 	c.Args = append(append(c.Args, flags...), "-sim.traces="+traces)

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// others are the operators that take an operator's place.
+// others maps each binary operator to the operators that mutants replace it with.
 var others = map[token.Token][]token.Token{
 	token.LSS:  {token.LEQ, token.GEQ},
 	token.LEQ:  {token.LSS, token.GTR},
@@ -62,8 +62,7 @@ func (f *finder) visit(n ast.Node) bool {
 	return true
 }
 
-// operator finds the mutants of an expression with two operands. What a
-// constant is made of has no other value at run time.
+// operator finds the mutants of a binary expression. It skips constant expressions, which cannot change at run time.
 func (f *finder) operator(e *ast.BinaryExpr) {
 	t := f.info.Types[e]
 	if basic, ok := t.Type.Underlying().(*types.Basic); t.Value != nil || !ok || basic.Info()&types.IsString != 0 {
@@ -76,7 +75,7 @@ func (f *finder) operator(e *ast.BinaryExpr) {
 		return other.Name()
 	})
 	if strings.Contains(result, ".") && !strings.Contains(string(f.source.text), `"`+strings.Split(result, ".")[0]+`"`) {
-		return // the file has no name for the type
+		return // the file does not import the result type's package
 	}
 	for _, op := range others[e.Op] {
 		f.add(e, f.text(e.X)+" "+op.String()+" "+f.text(e.Y), func(text func(int, int) string, number int) string {
@@ -87,7 +86,7 @@ func (f *finder) operator(e *ast.BinaryExpr) {
 	}
 }
 
-// negation finds "not" and "minus", which a mutant leaves out.
+// negation finds the mutant that drops a logical NOT.
 func (f *finder) negation(e *ast.UnaryExpr) {
 	if f.info.Types[e].Value != nil || e.Op != token.NOT {
 		return
@@ -97,8 +96,7 @@ func (f *finder) negation(e *ast.UnaryExpr) {
 	})
 }
 
-// statements finds the statements that a mutant leaves out: calls, assignments
-// and counting.
+// statements finds the mutants that drop a statement: a call, an assignment, an increment or a decrement.
 func (f *finder) statements(list []ast.Stmt) {
 	for _, s := range list {
 		switch s := s.(type) {
@@ -132,7 +130,7 @@ func (f *finder) span(n ast.Node) (start, end int) {
 	return f.fset.Position(n.Pos()).Offset, f.fset.Position(n.End()).Offset
 }
 
-// text is the source of a node in one line.
+// text returns the source of n, collapsed to one line.
 func (f *finder) text(n ast.Node) string {
 	start, end := f.span(n)
 	return oneLine(string(f.source.text[start:end]))

@@ -1,11 +1,10 @@
-// Command mutate asks whether a test fails when a line of a package is broken:
+// Command mutate performs mutation testing: it checks whether a package's tests fail when a line is broken.
 //
 //	go run ./jepsen/mutate [-mutants 400] [-seed 1] ./sqs
 //
-// It draws mutants, builds the package's tests once with all of them, switched
-// off, and runs the short tests for each mutant with that one switched on. So a
-// mutant costs a run of the tests and no build. A mutant that no test misses is
-// printed, unless testdata/survivors.txt of the package says why it may live.
+// It samples mutants, builds the package's tests once with all of them compiled in but disabled, and then runs the
+// short tests once per mutant with that mutant enabled. A mutant therefore costs a test run but no build. Surviving
+// mutants are reported, unless the package's testdata/survivors.txt gives a reason why they may survive.
 package main
 
 import (
@@ -23,12 +22,12 @@ import (
 )
 
 const (
-	// enough is the share of killed mutants below which the command fails.
+	// enough is the minimum fraction of mutants that the tests must kill for the command to succeed.
 	enough = 0.85
-	// A mutant may loop, or grow without end: its tests may take slower times the
-	// processor time of a run without a mutant, and memoryKiB.
+	// A mutant may loop or allocate without bound. Its tests are therefore limited to the CPU time of an unmutated run
+	// multiplied by slower, and to memoryKiB of memory.
 	slower, memoryKiB = 3, 6 << 20
-	// switchName is the variable that tells a test binary its mutant.
+	// switchName is the environment variable that selects the active mutant in a test binary.
 	switchName = "HOLDFAST_MUTANT"
 )
 
@@ -87,8 +86,7 @@ func run(out io.Writer, dir string, d draw, list bool) error {
 	return judge(out, drawn, t, excused)
 }
 
-// judge runs the tests for each mutant. They come in any order, so that the first
-// ones are a fair sample, too.
+// judge runs the tests for each mutant. The order is shuffled so that a partial run is also a fair sample.
 func judge(out io.Writer, drawn []*mutant, t tests, excused map[string]string) error {
 	start, killed, pardoned := time.Now(), 0, 0
 	for _, i := range rand.New(rand.NewPCG(1, 0)).Perm(len(drawn)) {
@@ -118,15 +116,14 @@ func judge(out io.Writer, drawn []*mutant, t tests, excused map[string]string) e
 	return nil
 }
 
-// tests is a built test binary and the folder in which it runs.
+// tests is a compiled test binary and the directory in which it runs.
 type tests struct {
 	binary, dir string
-	cpu         time.Duration // how much processor time a run may take
+	cpu         time.Duration // CPU time limit of a run
 }
 
-// run returns an error if a test fails with the mutant of that number, and the
-// processor time that it took. The model comes first: it is quick and finds the
-// most.
+// run runs the tests with the given mutant enabled. It returns the CPU time used, and an error if a test fails.
+// TestModel runs first because it is fast and kills the most mutants.
 func (t tests) run(number int) (used time.Duration, _ error) {
 	for _, arguments := range [][]string{
 		{"-test.run=^TestModel$", "-model.commands=5000"},

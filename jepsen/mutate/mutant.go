@@ -17,11 +17,11 @@ import (
 type mutant struct {
 	file       *source
 	line       int
-	function   string // that it is in
-	start, end int    // offsets of what it replaces
-	was, is    string // for people
-	// write returns the text that does either, by the number of the mutant; text
-	// gives a part of the source with the other mutants that are inside it.
+	function   string // name of the enclosing function
+	start, end int    // byte offsets of the replaced source
+	was, is    string // original and mutated source, for display
+	// write returns source that runs the mutated code if the mutant with this number is enabled, and the original code
+	// otherwise. text returns a range of the source with any nested mutants already inserted.
 	write func(text func(start, end int) string, number int) string
 }
 
@@ -31,17 +31,17 @@ func (m *mutant) String() string {
 
 func (m *mutant) change() string { return m.was + " -> " + m.is }
 
-// key names a mutant in survivors.txt; it outlives changes elsewhere in the file.
+// key identifies a mutant in survivors.txt. It has no line number, so edits elsewhere in the file do not change it.
 func (m *mutant) key() string { return m.file.name + " " + m.function + ": " + m.change() }
 
-// draw says which mutants are tried.
+// draw selects the mutants to test.
 type draw struct {
 	most  int
 	seed  uint64
-	again map[string]bool // if not nil, the keys of the only ones
+	again map[string]bool // if not nil, test only the mutants with these keys
 }
 
-// from returns the mutants in the order of their places, outer ones first.
+// from returns the selected mutants in source order, with enclosing mutants before nested ones.
 func (d draw) from(all []*mutant) []*mutant {
 	drawn := slices.Clone(all)
 	if d.again != nil {
@@ -56,11 +56,11 @@ func (d draw) from(all []*mutant) []*mutant {
 	return drawn
 }
 
-// livesLine is a line of the output about a mutant that no test missed.
+// livesLine matches an output line that reports a surviving mutant.
 var livesLine = regexp.MustCompile(`(?m)^LIVES: ([^:]+):\d+ in (.*)$`)
 
-// survivorsOf returns the keys of the mutants that live by an earlier output; nil
-// for the output "".
+// survivorsOf returns the keys of the surviving mutants listed in the output of an earlier run, or nil if output is
+// empty.
 func survivorsOf(output string) map[string]bool {
 	if output == "" {
 		return nil
@@ -72,7 +72,7 @@ func survivorsOf(output string) map[string]bool {
 	return keys
 }
 
-// readExcuses reads lines of key, " # ", reason.
+// readExcuses reads the mutants that are allowed to survive. Each line has the form "key # reason".
 func readExcuses(path string) (map[string]string, error) {
 	excuses := map[string]string{}
 	file, err := os.Open(path)

@@ -22,7 +22,7 @@ type source struct {
 	syntax     *ast.File
 }
 
-// pkg is a package and its mutants, in the order of files and places.
+// pkg is a parsed package and its mutants, ordered by file and position.
 type pkg struct {
 	dir     string
 	name    string
@@ -32,8 +32,7 @@ type pkg struct {
 	mutants []*mutant
 }
 
-// load reads a package that imports nothing but the standard library and finds
-// its mutants.
+// load parses a package and finds its mutants. The package may import only the standard library.
 func load(dir string) (*pkg, error) {
 	p := &pkg{dir: dir, fset: token.NewFileSet(), info: types.Info{Types: map[ast.Expr]types.TypeAndValue{}}}
 	paths, err := filepath.Glob(filepath.Join(dir, "*.go"))
@@ -69,7 +68,7 @@ func load(dir string) (*pkg, error) {
 	return p, nil
 }
 
-// build makes a test binary with the mutants; number i+1 is drawn[i].
+// build compiles a test binary that contains the drawn mutants. drawn[i] has the mutant number i+1.
 func (p *pkg) build(work string, drawn []*mutant) (string, error) {
 	overlay := map[string]string{}
 	add := func(path, text string) error {
@@ -108,7 +107,7 @@ func (p *pkg) build(work string, drawn []*mutant) (string, error) {
 	return binary, nil
 }
 
-// withMutants returns the text of the file with the mutants that are in it.
+// withMutants returns the source of the file with its drawn mutants inserted.
 func (s *source) withMutants(drawn []*mutant) string {
 	var mine []*mutant
 	number := map[*mutant]int{}
@@ -120,8 +119,8 @@ func (s *source) withMutants(drawn []*mutant) string {
 	return s.rewrite(0, len(s.text), mine, number)
 }
 
-// rewrite returns the text from start to end. The mutants, all inside, come in
-// the order of their starts, outer ones first.
+// rewrite returns the source from start to end with the mutants inserted. The mutants must lie within that range and be
+// sorted by start offset, with enclosing mutants first.
 func (s *source) rewrite(start, end int, inside []*mutant, number map[*mutant]int) string {
 	var b strings.Builder
 	for len(inside) > 0 {

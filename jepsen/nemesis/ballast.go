@@ -16,19 +16,19 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// ballastName is that of the queue by which faults make load. No history knows it.
+// ballastName is the name of the queue that faults use to generate load. Its traffic is not recorded in the history.
 const ballastName = "nemesis-ballast"
 
-// large is the size of messages that are to fill the log.
+// large is the size in bytes of the messages that are sent to fill the log.
 const large = 64 << 10
 
-// ballast is that queue, through one node.
+// ballast is a client of the load-generating queue (ballastName) that talks to a single node.
 type ballast struct {
 	*sqs.Client
 	url *string
 }
 
-// newBallast has Heal delete the queue, which is yet to be created.
+// newBallast returns a client for the ballast queue and has Heal delete the queue. It does not create the queue.
 func (in *injection) newBallast(via *fault.Node) ballast {
 	transport := in.Transport()
 	b := ballast{
@@ -56,7 +56,7 @@ func (b ballast) create(ctx context.Context) error {
 	})
 }
 
-// send returns how many of count messages of a size were taken. After a failure it waits a little.
+// send sends count messages of the given size and returns how many were accepted. It backs off briefly on failure.
 func (b ballast) send(ctx context.Context, count, size int) int {
 	input := &sqs.SendMessageBatchInput{QueueUrl: b.url}
 	for i := range count {
@@ -79,7 +79,7 @@ func (b ballast) commit(ctx context.Context) error {
 	return err
 }
 
-// pushLog makes the log grow until done: by so many bytes quickly, and then by small entries.
+// pushLog grows the Raft log until done returns true: quickly by the given number of bytes, then with small entries.
 func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, done func() bool) error {
 	if done() {
 		return nil
@@ -93,7 +93,7 @@ func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, do
 		}
 		for sent := 0; ctx.Err() == nil; {
 			size := 1
-			if sent >= entriesUnderWay && sent < entriesUnderWay+bytes/large { // behind all that a node may have already
+			if sent >= entriesUnderWay && sent < entriesUnderWay+bytes/large { // start after any entries that a node may already have
 				size = large
 			}
 			sent += b.send(ctx, 1, size)
@@ -105,7 +105,8 @@ func (in *injection) pushLog(ctx context.Context, via *fault.Node, bytes int, do
 	return nil
 }
 
-// holdWriting is hold with one write, and so many bytes more: an idle node does not notice its disk.
+// holdWriting is like hold, but also makes one write and then sends the given number of bytes, because an idle node
+// does not notice a disk fault.
 func (in *injection) holdWriting(ctx context.Context, bytes int) error {
 	b := in.newBallast(in.Others(in.target)[0])
 	defer background(ctx, func(ctx context.Context) {
@@ -116,7 +117,7 @@ func (in *injection) holdWriting(ctx context.Context, bytes int) error {
 	return in.hold(ctx)
 }
 
-// background runs f until stop is called, which waits for its end.
+// background runs f in a goroutine. The returned stop function cancels f's context and waits for f to return.
 func background(ctx context.Context, f func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup

@@ -10,24 +10,24 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// Fault is one kind of harm.
+// Fault describes one kind of fault that can be injected.
 type Fault struct {
 	Name    string
 	Family  string
 	Summary string
 
 	roles    []Role
-	needs    []*need       // what Probe looks for
-	inject   injector      // nil if a need is never met
-	shortest time.Duration // that it must last to matter
-	outage   bool          // it may hold up the whole cluster
+	needs    []*need       // prerequisites, which Probe checks
+	inject   injector      // nil if a prerequisite can never be met
+	shortest time.Duration // minimum duration for the fault to have an effect
+	outage   bool          // the fault may make the whole cluster unavailable
 }
 
-// injector does harm and returns when that has lasted long enough. How to heal it is noted
-// on the way, in undo and repairs.
+// injector injects a fault and returns once it has lasted long enough. As it runs, it registers the steps that heal the
+// fault in injection.undo and Cluster.repairs.
 type injector func(*injection, context.Context) error
 
-// The roles that a fault goes through.
+// Role sequences. Successive injections of a fault cycle through its sequence to pick their targets.
 var (
 	one      = []Role{Leader, Follower, Leader}
 	leader   = []Role{Leader}
@@ -36,13 +36,12 @@ var (
 	all      = []Role{All}
 )
 
-// Catalogue lists all faults, also those that cannot be injected.
+// Catalogue returns all faults, including those that cannot be injected.
 func Catalogue() []Fault {
 	return slices.Concat(processFaults, memberFaults, networkFaults, clockFaults, diskFaults, loadFaults, quorumFaults, backupFaults)
 }
 
-// Select turns names of faults and families, and "all", into names of faults: each once, in the
-// order of the catalogue.
+// Select expands a list of fault names, family names and "all" into distinct fault names, in Catalogue order.
 func Select(names []string) ([]string, error) {
 	faults, err := selectFaults(names)
 	var selected []string

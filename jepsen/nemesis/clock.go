@@ -19,7 +19,7 @@ func (in *injection) outrunSignatures(ctx context.Context) error {
 	return in.swingClock(ctx, 20*time.Minute, in.step.Hold)
 }
 
-// swingClock sets the target's wall clock ahead and behind by turns.
+// swingClock alternately sets the target's wall clock ahead and behind by the given offset, switching every turn.
 func (in *injection) swingClock(ctx context.Context, by, turn time.Duration) error {
 	in.undo.push(func() error { return unlessGone(in.target.SkewClock(0)) })
 	return in.alternate(ctx, turn, turn, func(ahead bool) error {

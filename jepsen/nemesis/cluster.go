@@ -14,74 +14,73 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// Mode says where the nodes run.
+// Mode selects the environment in which the nodes run.
 type Mode string
 
 // The modes.
 const (
-	Netns    Mode = "netns"    // each in a network namespace and on a disk of its own; needs root
-	Loopback Mode = "loopback" // in plain folders, with a proxy between them
+	Netns    Mode = "netns"    // each node has its own network namespace and disk; needs root
+	Loopback Mode = "loopback" // nodes use plain directories and talk to each other through a proxy
 )
 
 const (
-	size       = 3        // nodes; they are the first hosts of the network
-	clientHost = size     // where requests come from
-	serverHost = size + 1 // where Listen listens; its links are never cut
+	size       = 3        // number of nodes; they occupy the first hosts of the network
+	clientHost = size     // host from which clients send requests
+	serverHost = size + 1 // host on which Cluster.Listen listens; its links are never cut
 	diskSize   = 512 << 20
 
-	// Nodes make snapshots often and keep little log, so that one who is away soon needs a snapshot.
+	// Nodes take frequent snapshots and retain little log, so that a disconnected node soon needs a snapshot.
 	snapshotEntries = 500
 	retainedLog     = 4 << 20
 )
 
-// Options say which cluster to run.
+// Options configures the cluster under test.
 type Options struct {
 	Mode   Mode
-	Binary string // path of holdfast
-	// OldBinary is an earlier release to roll to and from; "" for none. It founds the cluster,
-	// which is held at its state version.
+	Binary string // path of the holdfast binary
+	// OldBinary is an earlier release for rolling downgrades and upgrades, or "" for none. It bootstraps the cluster,
+	// which then stays pinned to that release's state version.
 	OldBinary string
 	Dir       string      // for data, disk images and certificates; the caller removes it after Close
 	LogDir    string      // for n1.log, n2.log and n3.log; default Dir
-	Seed      uint64      // of loss and jitter
-	Flags     []string    // more flags of `holdfast serve`
-	OnFault   func(Event) // may be nil
-	OnExit    func(Exit)  // may be nil; called by any goroutine
+	Seed      uint64      // random seed for packet loss and jitter
+	Flags     []string    // extra flags for `holdfast serve`
+	OnFault   func(Event) // called at the start and end of each fault; may be nil
+	OnExit    func(Exit)  // called from any goroutine on an unexpected exit; may be nil
 
 	EncryptedNodes int // how many nodes run with --encrypt, starting at n1
 }
 
-// Exit is the end of a process that no fault explains.
+// Exit describes a node exit that no injected fault accounts for.
 type Exit struct {
 	Node   string
-	Code   int    // -1: by a signal
-	Output string // the last that it wrote
+	Code   int    // exit code, or -1 if a signal killed the process
+	Output string // tail of the node's output
 }
 
-// Cluster is the cluster under test. Execute, Heal, RestartAll and Close are called by one
-// goroutine at a time.
+// Cluster is the cluster under test. Execute, Heal, RestartAll and Close must not be called concurrently.
 type Cluster struct {
 	*fault.Cluster
 	options Options
-	network *fault.Network // in mode Netns
-	disks   []*fault.Disk  // in mode Netns
-	proxy   *fault.Proxy   // in mode Loopback
-	sockets string         // folder of the sockets of failpoints; "" if the program has none
+	network *fault.Network // set only in Netns mode
+	disks   []*fault.Disk  // set only in Netns mode
+	proxy   *fault.Proxy   // set only in Loopback mode
+	sockets string         // directory of the failpoint sockets; "" if the binary has no failpoints
 	closers stack
 
-	// What Heal has yet to do: before all nodes can serve, and when they do.
+	// Pending tasks for Heal. repairs must run before all nodes can serve; leftovers are cleanups that run afterwards.
 	repairs, leftovers []func(context.Context) error
 
 	mu        sync.Mutex
-	explained map[*fault.Node][]int // exit codes that the present fault explains
+	explained map[*fault.Node][]int // exit codes that are expected during the current fault
 }
 
-// stack is what is to be undone, last first.
+// stack is a list of cleanup functions that run in reverse order.
 type stack []func() error
 
 func (s *stack) push(f func() error) { *s = append(*s, f) }
 
-// unwind calls all, whichever fails, and empties the stack.
+// unwind calls every function in reverse order, even if some fail, and empties the stack.
 func (s *stack) unwind() (err error) {
 	for _, f := range slices.Backward(*s) {
 		err = errors.Join(err, f())
@@ -109,7 +108,7 @@ func (c *Cluster) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if fault.CheckFailpoints(o.Binary) == nil { // not in Dir: the path of a socket must be short
+	if fault.CheckFailpoints(o.Binary) == nil { // the sockets cannot be in Dir: socket paths must be short
 		if c.sockets, err = os.MkdirTemp("", "holdfast-failpoints-"); err != nil {
 			return err
 		}
@@ -134,7 +133,7 @@ func (c *Cluster) start(ctx context.Context) error {
 		Adjust: func(i int, n *fault.Options) {
 			n.Output, n.Detached = logs[i], true
 			n.OnExit = func(code int) { c.exited(c.Nodes()[i], c.Name(c.Nodes()[i]), code) }
-			n.Env = []string{fmt.Sprint("HOLDFAST_TEST_RETAIN_LOG=", retainedLog)} // an earlier release would refuse the flag
+			n.Env = []string{fmt.Sprint("HOLDFAST_TEST_RETAIN_LOG=", retainedLog)} // not a flag, which an earlier release would reject
 			if c.sockets != "" {
 				n.Env = append(n.Env, fault.FailpointVariable+"="+c.socket(i))
 			}
@@ -163,7 +162,8 @@ func (c *Cluster) MasterKeyFlags() []string {
 
 func (c *Cluster) masterKeyFile() string { return filepath.Join(c.options.Dir, "master.key") }
 
-// makeHosts makes what the mode has for links and disks. It returns the data folders, nil for the usual.
+// makeHosts creates the proxy, or the network and disks, depending on the mode. It returns the data directories, or nil
+// to use the defaults.
 func (c *Cluster) makeHosts() (data []string, err error) {
 	switch c.options.Mode {
 	case Loopback:
@@ -193,10 +193,10 @@ func (c *Cluster) makeHosts() (data []string, err error) {
 	return data, nil
 }
 
-// Close kills the nodes and takes their network and disks away. It may be called again.
+// Close kills the nodes and removes their network and disks. It is idempotent.
 func (c *Cluster) Close() error { return c.closers.unwind() }
 
-// Listen listens where nodes and clients can always connect.
+// Listen opens a listener that nodes and clients can reach during any fault.
 func (c *Cluster) Listen() (net.Listener, error) {
 	if c.network == nil {
 		return net.Listen("tcp", "127.0.0.1:0")
@@ -205,7 +205,7 @@ func (c *Cluster) Listen() (net.Listener, error) {
 	return h.Listen("tcp", h.Address()+":0")
 }
 
-// Dial connects from where clients are.
+// Dial connects to address from the clients' host.
 func (c *Cluster) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	if c.network == nil {
 		return (&net.Dialer{}).DialContext(ctx, network, address)
@@ -217,7 +217,7 @@ func (c *Cluster) index(n *fault.Node) int { return slices.Index(c.Nodes(), n) }
 
 func (c *Cluster) socket(i int) string { return filepath.Join(c.sockets, fmt.Sprint(i)) }
 
-// explain says that a node may end with these codes until the cluster has healed.
+// explain declares the exit codes that are expected of n until the cluster has healed.
 func (c *Cluster) explain(n *fault.Node, codes ...int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// The files of a data folder, as patterns.
+// Glob patterns for the files in a data directory.
 const (
 	logFiles   = "wal/[0-9]*"
 	voteFile   = "stable.db"
@@ -24,11 +24,11 @@ const (
 	bodyFiles  = "segments/*"
 )
 
-// refusals are the exit codes of a node that finds damage, which may be in the number of a format.
+// refusals are the exit codes of a node that detects corruption, including a corrupt format version number.
 var refusals = []int{exitDamaged, exitOtherFormat, exitEntriesGone}
 
-// newestWritten finds the last file of a pattern that has content, and how many bytes come
-// before the zeros that a log is written into.
+// newestWritten returns the last non-empty file that matches pattern, and its length without trailing zeros. Log files
+// are preallocated with zeros.
 func newestWritten(n *fault.Node, pattern string) (path string, written int64, err error) {
 	names, err := fs.Glob(os.DirFS(n.DataDir()), pattern)
 	if err != nil {
@@ -47,7 +47,7 @@ func newestWritten(n *fault.Node, pattern string) (path string, written int64, e
 	return "", 0, fmt.Errorf("%w: no file %s", errMissed, pattern)
 }
 
-// flip changes a bit in a file of one of the patterns, and returns how to change it back.
+// flip flips a random bit in a file that matches one of the patterns, and returns a function that flips it back.
 func (in *injection) flip(n *fault.Node, patterns ...string) (back func() error, err error) {
 	in.explain(n, refusals...)
 	for _, i := range in.random.Perm(len(patterns)) {
@@ -60,7 +60,7 @@ func (in *injection) flip(n *fault.Node, patterns ...string) (back func() error,
 		}
 		offset, bit := in.random.Int64N(written), in.random.UintN(8)
 		toggle := func() error { return fault.FlipBit(path, offset, bit) }
-		if err := toggle(); !errors.Is(err, fs.ErrNotExist) { // a node that runs removes files
+		if err := toggle(); !errors.Is(err, fs.ErrNotExist) { // a running node may have deleted the file
 			in.note("byte %d of %s%s", offset, in.Name(n), strings.TrimPrefix(path, n.DataDir()))
 			return toggle, err
 		}
@@ -68,8 +68,8 @@ func (in *injection) flip(n *fault.Node, patterns ...string) (back func() error,
 	return nil, fmt.Errorf("%w: no file to corrupt", errMissed)
 }
 
-// flipWhileDown has the node replaced even if it starts, as does flipWhileUp: damage that
-// nothing has read yet would end it during another fault.
+// flipWhileDown corrupts a file of the stopped target. Like flipWhileUp, it has the node replaced even if it starts,
+// because undetected corruption could crash the node during a later fault.
 func (in *injection) flipWhileDown(ctx context.Context) error {
 	if err := in.target.Kill(); err != nil {
 		return err
@@ -89,8 +89,8 @@ func (in *injection) flipWhileUp(ctx context.Context) error {
 	return in.hold(ctx)
 }
 
-// flipMajority damages files that never change, so that the bits can be put back: no
-// replacement is possible without a majority.
+// flipMajority corrupts snapshot files on a majority of nodes. Members cannot be replaced without a quorum, so the
+// fault uses immutable files, whose bits can be flipped back.
 func (in *injection) flipMajority(ctx context.Context) error {
 	for _, n := range in.targets {
 		if err := in.pushLog(ctx, n, 0, func() bool { p, _ := positionOf(ctx, n); return p.snapshot > 0 }); err != nil {
@@ -129,16 +129,17 @@ func (in *injection) flipInTail(ctx context.Context) error {
 	})
 }
 
-// tailSize is how far from the end of a log its tail is damaged.
+// tailSize is the maximum distance in bytes from the end of the log at which tail corruption is injected.
 const tailSize = 4096
 
-// damageTail damages records that the next start reads. A node that serves after it stays as it is.
+// damageTail kills the target and corrupts log records that it will read on restart. The node is replaced only if it
+// does not become ready.
 func (in *injection) damageTail(ctx context.Context, damage func(path string, written int64) error) error {
 	n := in.target
 	if err := n.Kill(); err != nil {
 		return err
 	}
-	// What is damaged may have counted towards a majority: the others settle it first.
+	// The entries to be corrupted may have counted toward a quorum, so let the other nodes settle them first.
 	if _, err := in.leader(ctx, in.Others(n)...); err != nil {
 		return err
 	}
@@ -180,9 +181,9 @@ func (in *injection) staleDisk(ctx context.Context) error {
 	return in.expectRefusal(ctx)
 }
 
-// outdateCopy lets the target go on until both others have heard that it is further than before.
+// outdateCopy makes the copied data directory stale. It runs the target until both peers have recorded its progress.
 func (in *injection) outdateCopy(ctx context.Context) error {
-	const noted = time.Second // members note what they have heard four times in it
+	const noted = time.Second // members record their peers' progress four times per second
 	if err := in.Heal(ctx); err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// The exit codes of `holdfast serve` that faults explain.
+// The exit codes of `holdfast serve` that injected faults can cause.
 const (
 	exitDamaged     = 3
 	exitWriteFailed = 4
@@ -20,7 +20,7 @@ const (
 
 func (c *Cluster) disk(n *fault.Node) *fault.Disk { return c.disks[c.index(n)] }
 
-// reboot ends a node whose disk is broken, and brings the disk back with what was synced.
+// reboot kills a node whose disk is broken and remounts the disk, which keeps only the synced data.
 func (c *Cluster) reboot(n *fault.Node) error {
 	if err := n.Kill(); err != nil {
 		return err
@@ -28,7 +28,7 @@ func (c *Cluster) reboot(n *fault.Node) error {
 	return c.disk(n).Remount()
 }
 
-// cutDisks breaks the disks of the targets, which are paused for it as fault.Disk.Break asks.
+// cutDisks breaks the targets' disks. It pauses the targets first, as fault.Disk.Break requires.
 func (in *injection) cutDisks() error {
 	in.undo.push(func() error { return each(in.targets, in.reboot) })
 	if err := each(in.targets, (*fault.Node).Pause); err != nil {
@@ -59,10 +59,10 @@ func (in *injection) fillDisk(ctx context.Context) error {
 	in.explain(in.target, exitNoSpace)
 	disk := in.disk(in.target)
 	in.undo.push(disk.Free)
-	if err := disk.Fill(0); err != nil && !errors.Is(err, syscall.ENOSPC) { // the node may take the last blocks itself
+	if err := disk.Fill(0); err != nil && !errors.Is(err, syscall.ENOSPC) { // the node may have used the last blocks itself
 		return err
 	}
-	return in.holdWriting(ctx, retainedLog) // more than the log has laid out ahead
+	return in.holdWriting(ctx, retainedLog) // write more than the log has preallocated
 }
 
 func (in *injection) freezeDisk() error {

@@ -1,18 +1,15 @@
-// Package nemesis runs a cluster of three real processes and does it harm, by the injectors of
-// package fault.
+// Package nemesis runs a cluster of three real processes and injects faults into it, using package fault.
 //
-// Catalogue lists the faults, Probe says which of them this machine can inject, and NewPlan deals
-// them from a seed. Cluster.Execute plays one step: it injects, holds, heals, and waits until all
-// nodes serve. Faults do not overlap, so a node that does not come back is the broker's failure.
-// The faults of the families quorum and backup also check a property that no history shows, and
-// report a violation as ErrNoCommit or ErrBadRestore.
+// Catalogue lists the faults, Probe reports which of them this machine can inject, and NewPlan schedules them from a
+// seed. Cluster.Execute runs one step: it injects a fault, holds it, heals it, and waits until all nodes serve. Faults
+// never overlap, so a node that does not recover indicates a broker bug. The quorum and backup fault families also
+// check a property that a history cannot show, and report a violation as ErrNoCommit or ErrBadRestore.
 //
-// A fault heals in two parts, which it notes as it goes. What it did to the machine (links,
-// disks, clocks, cgroups, signals) is undone whatever happens, also when the context has ended.
-// What an operator would do next (start nodes, replace a member whose folder is damaged) takes
-// time, and is left to the next Heal then. After Close no process, mount, cgroup or namespace is
-// left. If this process is killed, nodes and namespaces end with it; the disks below Options.Dir
-// stay mounted, and what was frozen at that moment stays so.
+// A fault registers two kinds of cleanup as it runs. Changes to the machine (links, disks, clocks, cgroups, signals)
+// are always undone, even if the context is canceled. Operator repairs (starting nodes, replacing a member with a
+// corrupt data directory) take time, so after a cancellation they are left to the next Heal. After Close, no process,
+// mount, cgroup or namespace remains. If this process is killed, the nodes and namespaces go with it, but the disks
+// under Options.Dir stay mounted and anything frozen stays frozen.
 //
-// Only what Start made is touched: never the machine's clock, caches or network.
+// The package touches only what Start created, never the machine's own clock, caches or network.
 package nemesis

@@ -14,35 +14,36 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// ErrNotRefused says that a node went on without its data, on an older copy, or after a failed fsync.
+// ErrNotRefused means that a node kept serving with its data missing, with a stale data directory, or after a failed
+// fsync.
 var ErrNotRefused = errors.New("a node is serving although it must refuse to start")
 
-// errMissed says that a fault found nothing to act on.
+// errMissed means that a fault had no effect because it found nothing to act on.
 var errMissed = errors.New("no effect")
 
-// Event is the start or the end of a fault. At its end nothing is in the cluster's way any more.
+// Event marks the start or the end of a fault. By the end event, the fault has been fully lifted.
 type Event struct {
 	Fault  string
 	Nodes  []string
-	Detail string // at the start the role of the nodes, at the end also what was done and seen
+	Detail string // role of the targets; the end event adds what was done and observed
 	End    bool
-	Outage bool // no node need serve meanwhile
-	Missed bool // at the end: it took no effect, or was interrupted
+	Outage bool // the whole cluster may be unavailable during the fault
+	Missed bool // end event only: the fault had no effect or was interrupted
 }
 
-// injection is one fault under way.
+// injection is the state of a fault that is in progress.
 type injection struct {
 	*Cluster
 	step    Step
 	random  *rand.Rand
 	targets []*fault.Node
-	target  *fault.Node // the first of them
+	target  *fault.Node // same as targets[0]
 	undo    stack
 	event   Event
 }
 
-// Execute injects the fault of a step, holds it, heals it, and waits until all nodes serve. The
-// caller sees to At and Rest. If ctx ends, the fault is lifted at once, and nodes may be down until Heal.
+// Execute injects the step's fault, holds it, heals it, and waits until all nodes serve. The caller is responsible for
+// honoring s.At and s.Rest. If ctx is done, the fault is lifted immediately, and nodes may stay down until Heal.
 func (c *Cluster) Execute(ctx context.Context, s Step) error {
 	if err := c.execute(ctx, s); err != nil {
 		return fmt.Errorf("fault %s: %w", s.Fault, err)
@@ -78,11 +79,11 @@ func (c *Cluster) execute(ctx context.Context, s Step) error {
 	return c.Heal(ctx)
 }
 
-// play injects, undoes and repairs.
+// play injects the fault, undoes it and runs the repairs.
 func (in *injection) play(ctx context.Context, f Fault) error {
 	err := f.inject(in, ctx)
 	in.event.Missed = err != nil
-	if errors.Is(err, errMissed) || errors.Is(err, os.ErrProcessDone) { // OnExit has heard of the latter
+	if errors.Is(err, errMissed) || errors.Is(err, os.ErrProcessDone) { // an exited process was already reported to OnExit
 		in.note("%v", err)
 		err = nil
 	}
@@ -92,7 +93,7 @@ func (in *injection) play(ctx context.Context, f Fault) error {
 	return in.repair(ctx)
 }
 
-// aim finds the nodes that have the step's role now.
+// aim selects as targets the nodes that currently have the step's role.
 func (in *injection) aim(ctx context.Context) error {
 	leader, err := in.leader(ctx)
 	if err != nil {
@@ -113,12 +114,12 @@ func (in *injection) tell() {
 	}
 }
 
-// note adds to the detail of the event.
+// note appends a remark to the event's Detail.
 func (in *injection) note(format string, arguments ...any) {
 	in.event.Detail += "; " + fmt.Sprintf(format, arguments...)
 }
 
-// hold lets the fault last, and notes which of its nodes ended meanwhile.
+// hold waits for the step's Hold duration, and then notes which targets exited with an error.
 func (in *injection) hold(ctx context.Context) error {
 	if !ctxtime.Sleep(ctx, in.step.Hold) {
 		return ctx.Err()
@@ -133,7 +134,7 @@ func (in *injection) hold(ctx context.Context) error {
 	return nil
 }
 
-// alternate calls set with true and false by turns for as long as the fault lasts.
+// alternate calls set with true and false alternately, at random intervals, for the step's Hold duration.
 func (in *injection) alternate(ctx context.Context, shortest, longest time.Duration, set func(bool) error) error {
 	for on, end := true, time.Now().Add(in.step.Hold); time.Now().Before(end); on = !on {
 		if err := set(on); err != nil {
@@ -146,7 +147,7 @@ func (in *injection) alternate(ctx context.Context, shortest, longest time.Durat
 	return nil
 }
 
-// each calls f for all items at once.
+// each calls f concurrently for every item and joins the errors.
 func each[T any](items []T, f func(T) error) error {
 	errs := make([]error, len(items))
 	var calls sync.WaitGroup
@@ -157,7 +158,7 @@ func each[T any](items []T, f func(T) error) error {
 	return errors.Join(errs...)
 }
 
-// await waits until a condition holds.
+// await polls holds until it returns true or ctx is done.
 func await(ctx context.Context, holds func() bool) error {
 	for !holds() {
 		if !ctxtime.Sleep(ctx, poll) {

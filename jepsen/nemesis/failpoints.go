@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// arm gives a failpoint of the target an action, and returns a test of whether it was reached.
+// arm arms a failpoint on the target, and returns a function that reports whether the failpoint has been hit.
 func (in *injection) arm(ctx context.Context, point, action string) (reached func() bool, err error) {
 	f, err := fault.ArmFailpoint(ctx, in.socket(in.index(in.target)), point, action)
 	if err != nil {
@@ -27,13 +27,13 @@ func (in *injection) arm(ctx context.Context, point, action string) (reached fun
 	}, nil
 }
 
-// at drives the target to a failpoint with an action, and goes on with then.
+// at arms a failpoint on the target, generates load until it is hit, and finally calls the function then.
 func (in *injection) at(ctx context.Context, point, action string, then func(context.Context) error) error {
 	reached, err := in.arm(ctx, point, action)
 	if err != nil {
 		return err
 	}
-	if !ctxtime.Sleep(ctx, poll) { // better that a recorded request comes there first
+	if !ctxtime.Sleep(ctx, poll) { // give a recorded workload request the chance to hit the failpoint first
 		return ctx.Err()
 	}
 	if err := in.pushLog(ctx, in.target, 0, reached); err != nil {

@@ -24,7 +24,7 @@ const (
 	fullBatch           = 10
 )
 
-// crowd has floodClients goroutines repeat f, each until it says false or the time is over.
+// crowd calls f repeatedly from floodClients goroutines. Each stops when f returns false or the time limit expires.
 func crowd(ctx context.Context, limit time.Duration, f func(context.Context) bool) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -39,7 +39,7 @@ func crowd(ctx context.Context, limit time.Duration, f func(context.Context) boo
 	clients.Wait()
 }
 
-// connect opens up to count connections to the target's API port, and says the same on each.
+// connect opens up to count connections to the target's API port and writes the string say to each.
 func (in *injection) connect(ctx context.Context, count int, say string) ([]net.Conn, error) {
 	var mu sync.Mutex
 	var conns []net.Conn
@@ -50,7 +50,7 @@ func (in *injection) connect(ctx context.Context, count int, say string) ([]net.
 		}
 		if conn, err := in.Dial(ctx, "tcp", strings.TrimPrefix(in.target.Endpoint(), "http://")); err == nil {
 			_ = conn.(*net.TCPConn).SetLinger(0) // leaves no ports in TIME_WAIT
-			_, _ = io.WriteString(conn, say)     // the node may shed it
+			_, _ = io.WriteString(conn, say)     // the node may close the connection to shed load
 			mu.Lock()
 			defer mu.Unlock()
 			conns = append(conns, conn)
@@ -75,7 +75,7 @@ func (in *injection) floodConnections(ctx context.Context) error {
 	}
 	return in.alternate(ctx, time.Second, time.Second, func(bool) error {
 		for _, conn := range dripping {
-			_, _ = io.WriteString(conn, "x") // the node may have had enough
+			_, _ = io.WriteString(conn, "x") // the node may have closed the connection
 		}
 		return nil
 	})
@@ -95,7 +95,8 @@ func (in *injection) floodPolls(ctx context.Context) error {
 	return in.hold(ctx)
 }
 
-// hoardMessages ends at the limit, and takes up to five times its time to get there.
+// hoardMessages receives messages without deleting them until it reaches the in-flight limit, or for at most five times
+// the step's Hold duration.
 func (in *injection) hoardMessages(ctx context.Context) error {
 	b := in.newBallast(in.target)
 	if err := in.withRetries(ctx, b.create); err != nil {

@@ -10,18 +10,18 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// ErrNoRecovery says that the cluster did not come back although nothing was in its way.
+// ErrNoRecovery means that the cluster did not recover although no fault was active.
 var ErrNoRecovery = errors.New("the cluster did not recover")
 
 const (
-	// timeout bounds each wait for the cluster. No busy machine explains it; whether recovery
-	// was quick is for the checkers to say.
+	// timeout bounds each wait for the cluster. It is too long for a busy machine alone to exceed. The checkers judge
+	// whether recovery was fast enough.
 	timeout = 90 * time.Second
 	poll    = 50 * time.Millisecond
 )
 
-// Heal finishes the healing of a step that was interrupted, starts the nodes that are down, and
-// waits until all serve and have caught up.
+// Heal finishes healing an interrupted step, starts any nodes that are down, and waits until all nodes serve and have
+// caught up.
 func (c *Cluster) Heal(ctx context.Context) error {
 	if err := c.repair(ctx); err != nil {
 		return err
@@ -35,7 +35,7 @@ func (c *Cluster) Heal(ctx context.Context) error {
 	return c.workOff(ctx, &c.leftovers)
 }
 
-// RestartAll kills all nodes and brings them back. No request from before takes effect later.
+// RestartAll kills and restarts all nodes, so that no earlier request can still take effect afterwards.
 func (c *Cluster) RestartAll(ctx context.Context) error {
 	if err := c.repair(ctx); err != nil {
 		return err
@@ -46,7 +46,7 @@ func (c *Cluster) RestartAll(ctx context.Context) error {
 	return c.Heal(ctx)
 }
 
-// repair does an operator's part, after which all processes run.
+// repair runs the pending operator repairs and starts any nodes that are down.
 func (c *Cluster) repair(ctx context.Context) error {
 	if err := c.workOff(ctx, &c.repairs); err != nil {
 		return err
@@ -54,7 +54,7 @@ func (c *Cluster) repair(ctx context.Context) error {
 	return c.withRetries(ctx, func(ctx context.Context) error { return launch(ctx, c.Nodes()...) })
 }
 
-// workOff does tasks in order. One that fails stays, with those behind it.
+// workOff runs and removes the tasks in order. If a task fails, it and all later tasks stay in the list.
 func (c *Cluster) workOff(ctx context.Context, tasks *[]func(context.Context) error) error {
 	for ; len(*tasks) > 0; *tasks = (*tasks)[1:] {
 		if err := c.withRetries(ctx, (*tasks)[0]); err != nil {
@@ -64,7 +64,8 @@ func (c *Cluster) workOff(ctx context.Context, tasks *[]func(context.Context) er
 	return nil
 }
 
-// awaitServing goes on starting nodes while it waits: one may end by a fault that is just over.
+// awaitServing waits until all nodes have caught up. It keeps restarting nodes, because a node can still exit as a
+// result of the fault that just ended.
 func (c *Cluster) awaitServing(ctx context.Context) error {
 	for round := time.Second; ; round += time.Second {
 		if err := launch(ctx, c.Nodes()...); err != nil {
@@ -79,7 +80,8 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 	}
 }
 
-// withRetries runs what a sound cluster lets succeed. Its failure is ErrNoRecovery, unless ctx has ended.
+// withRetries calls f, which must succeed on a healthy cluster, once with a timeout. A failure is returned as
+// ErrNoRecovery, unless ctx is done.
 func (c *Cluster) withRetries(ctx context.Context, f func(context.Context) error) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -104,7 +106,7 @@ func (c *Cluster) withRetries(ctx context.Context, f func(context.Context) error
 	return fmt.Errorf("%w (%s): %s", ErrNoRecovery, strings.Join(states, "; "), err.Error())
 }
 
-// leader waits until one of the given nodes, by default of all, leads.
+// leader waits until one of the given nodes (by default, any node) is the leader, and returns it.
 func (c *Cluster) leader(ctx context.Context, among ...*fault.Node) (n *fault.Node, err error) {
 	err = c.withRetries(ctx, func(ctx context.Context) error {
 		n, err = c.Leader(ctx, among...)
@@ -113,7 +115,7 @@ func (c *Cluster) leader(ctx context.Context, among ...*fault.Node) (n *fault.No
 	return n, err
 }
 
-// launch starts those of the nodes that are down.
+// launch starts each of the given nodes that is not running.
 func launch(ctx context.Context, nodes ...*fault.Node) error {
 	return each(nodes, func(n *fault.Node) error {
 		if n.Running() {

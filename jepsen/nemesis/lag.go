@@ -8,9 +8,9 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// snapshotInstall cuts the target off until neither of the others has the entries that it lacks.
+// snapshotInstall partitions the target until both other nodes have compacted away the log entries that it needs.
 func (in *injection) snapshotInstall(ctx context.Context) error {
-	// After a snapshot was sent, the log behind it is kept until its receiver is known to have caught up.
+	// After sending a snapshot, a node retains the later log entries until it knows that the receiver has caught up.
 	if err := in.awaitHeard(ctx, 0); err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (in *injection) snapshotInstall(ctx context.Context) error {
 	})
 }
 
-// awaitHeard waits until both others have heard that the target is so many entries further than now.
+// awaitHeard waits until both other nodes see the target's applied index at least entries beyond its current value.
 func (in *injection) awaitHeard(ctx context.Context, entries uint64) error {
 	now, ok := positionOf(ctx, in.target)
 	if !ok {
@@ -53,10 +53,10 @@ func (in *injection) awaitHeard(ctx context.Context, entries uint64) error {
 	return nil
 }
 
-// entriesUnderWay is more than a node's log is ahead of what the leader has applied.
+// entriesUnderWay is an upper bound on how many entries a node's log can be ahead of the leader's applied index.
 const entriesUnderWay = 64
 
-// position is where a node stands, in indexes of the log.
+// position holds a node's first log index, newest snapshot index and applied index.
 type position struct{ first, snapshot, applied uint64 }
 
 func positionOf(ctx context.Context, n *fault.Node) (position, bool) {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// memberChange is one of fault.Cluster's methods that change the members.
+// memberChange is a membership change method of fault.Cluster, such as Add or Replace.
 type memberChange func(ctx context.Context, n, via *fault.Node) error
 
 // change changes the target's membership through the other nodes.
@@ -22,7 +22,7 @@ func (in *injection) change(ctx context.Context, f memberChange) error {
 	return f(ctx, in.target, others[0])
 }
 
-// repairBy has Heal kill the target and bring it back by a change of members.
+// repairBy schedules a repair that kills the target and brings it back with the membership change f.
 func (in *injection) repairBy(f memberChange) {
 	in.repairs = append(in.repairs, func(ctx context.Context) error {
 		if err := in.target.Kill(); err != nil {
@@ -32,8 +32,8 @@ func (in *injection) repairBy(f memberChange) {
 	})
 }
 
-// ensureRemoved removes a node unless that is done. An earlier removal or addition may have been
-// interrupted, and may still go through.
+// ensureRemoved removes n from the cluster if it is still a member. It retries because an interrupted earlier removal
+// or addition may still take effect.
 func ensureRemoved(ctx context.Context, c *fault.Cluster, n, via *fault.Node) error {
 	return await(ctx, func() bool {
 		s, _ := via.Status(ctx)
@@ -71,7 +71,8 @@ func (in *injection) moveMember(ctx context.Context) error {
 	return in.restart(ctx)
 }
 
-// wipeMajority gives the folders back in the end: no replacement is possible without a majority.
+// wipeMajority starts a majority of nodes with empty data directories. It restores the originals afterwards, because
+// members cannot be replaced without a quorum.
 func (in *injection) wipeMajority(ctx context.Context) error {
 	if err := each(in.targets, (*fault.Node).Kill); err != nil {
 		return err
@@ -80,16 +81,16 @@ func (in *injection) wipeMajority(ctx context.Context) error {
 		if err := os.Rename(n.DataDir(), aside(n)); err != nil {
 			return err
 		}
-		in.SetMember(n) // an empty node knows only the addresses of its command line
+		in.SetMember(n) // an empty node knows only the peer addresses on its command line
 		in.undo.push(func() error { return putBack(n) })
 	}
 	return in.expectRefusal(ctx)
 }
 
-// aside is where a second folder of a node is kept.
+// aside returns the path at which a node's set-aside data directory is kept.
 func aside(n *fault.Node) string { return n.DataDir() + ".aside" }
 
-// putBack kills a node and gives it the folder that was kept aside.
+// putBack kills a node and replaces its data directory with the one that was set aside.
 func putBack(n *fault.Node) error {
 	if err := n.Wipe(); err != nil {
 		return err
@@ -97,7 +98,7 @@ func putBack(n *fault.Node) error {
 	return os.Rename(aside(n), n.DataDir())
 }
 
-// tryDirs starts the targets on folders that they may refuse, and holds.
+// tryDirs starts the targets on data directories that they may reject, and holds the fault.
 func (in *injection) tryDirs(ctx context.Context) error {
 	if err := launch(ctx, in.targets...); err != nil && !errors.Is(err, fault.ErrEnded) {
 		return err
@@ -105,7 +106,7 @@ func (in *injection) tryDirs(ctx context.Context) error {
 	return in.hold(ctx)
 }
 
-// expectRefusal starts the targets on folders that they must not serve from.
+// expectRefusal starts the targets on data directories that they must reject, and fails if any target becomes ready.
 func (in *injection) expectRefusal(ctx context.Context) error {
 	if err := in.tryDirs(ctx); err != nil {
 		return err

@@ -93,7 +93,8 @@ func (in *injection) bandwidth(ctx context.Context) error {
 	return in.hold(ctx)
 }
 
-// cutResponses hits the connections that clients have open; new ones do not come about.
+// cutResponses drops the target's packets to clients. Requests on open connections still arrive, but new connections
+// cannot be established.
 func (in *injection) cutResponses(ctx context.Context) error {
 	in.setLink(in.index(in.target), clientHost, severed)
 	return in.hold(ctx)

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Role says whom a fault hits. Which nodes those are is found when it is injected.
+// Role specifies the targets of a fault. It is resolved to nodes when the fault is injected.
 type Role string
 
 // The roles.
@@ -20,34 +20,33 @@ const (
 	All      Role = "all"
 )
 
-// Plan is the faults of a run. The same options give the same plan, and a greater Length one
-// that begins the same.
+// Plan is the fault schedule of a run. The same options yield the same plan, and a greater Length only appends steps.
 type Plan struct {
 	Seed  uint64 `json:"seed"`
 	Steps []Step `json:"steps"`
 }
 
-// Step is one fault and the quiet after it.
+// Step is one fault and the quiet period that follows it.
 type Step struct {
-	At    time.Duration `json:"at_ns"` // at the earliest: healing takes its time too
+	At    time.Duration `json:"at_ns"` // earliest start time; healing the previous fault can delay it
 	Fault string        `json:"fault"`
 	Role  Role          `json:"role"`
 	Hold  time.Duration `json:"hold_ns"`
 	Rest  time.Duration `json:"rest_ns"`
-	Seed  uint64        `json:"seed,string"` // of all else: which follower, how late, which bit
+	Seed  uint64        `json:"seed,string"` // seed for all other choices, such as which follower, delay or bit
 }
 
-// PlanOptions say what a plan is made from.
+// PlanOptions configures NewPlan.
 type PlanOptions struct {
 	Seed   uint64
-	Faults []string      // as for Select; none gives no steps
-	Length time.Duration // no step begins later
-	Hold   time.Duration // the mean time of a fault that needs no more; default 6 s
-	Rest   time.Duration // default 4 s
+	Faults []string      // names as accepted by Select; an empty list yields no steps
+	Length time.Duration // no step starts after this time
+	Hold   time.Duration // mean fault duration, unless a fault needs longer; default 6 s
+	Rest   time.Duration // quiet period after each fault; default 4 s
 }
 
-// NewPlan deals the faults like a shuffled deck: each comes once before any comes again. Each
-// fault goes through its roles in turn.
+// NewPlan schedules the faults in shuffled rounds, so that every fault occurs once before any repeats. Each fault
+// cycles through its roles.
 func NewPlan(o PlanOptions) (Plan, error) {
 	if o.Hold < 0 || o.Rest < 0 {
 		return Plan{}, errors.New("plan faults: a time is negative")
@@ -81,7 +80,7 @@ func NewPlan(o PlanOptions) (Plan, error) {
 	return plan, nil
 }
 
-// fault finds the fault of a step, which may come from a file.
+// fault looks up the step's fault in the catalogue. The lookup can fail because a step may have been read from a file.
 func (s Step) fault() (Fault, error) {
 	for _, f := range Catalogue() {
 		if f.Name == s.Fault && slices.Contains(f.roles, s.Role) {

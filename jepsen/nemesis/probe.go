@@ -13,17 +13,17 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// Finding says whether a fault can be injected.
+// Finding reports whether a fault can be injected.
 type Finding struct {
 	Fault  string `json:"fault"`
-	Reason string `json:"reason,omitempty"` // why not; "" if it can
+	Reason string `json:"reason,omitempty"` // why the fault cannot be injected; "" if it can
 }
 
-// need is something that faults cannot do without.
+// need is a prerequisite of a fault.
 type need struct {
-	met    func(Options) bool                   // by the options; nil: by all
-	reason string                               // if not
-	try    func(context.Context, Options) error // asks the machine; may be nil
+	met    func(Options) bool                   // reports whether the options satisfy the need; nil means always
+	reason string                               // explanation for when met returns false
+	try    func(context.Context, Options) error // tests whether this machine satisfies the need; may be nil
 }
 
 var (
@@ -59,7 +59,7 @@ func (n *need) allows(o Options) error {
 	return nil
 }
 
-// lack says why the need is not met; "" if it is.
+// lack returns the reason why the need is not met, or "" if it is met.
 func (n *need) lack(ctx context.Context, o Options) string {
 	err := n.allows(o)
 	if err == nil && n.try != nil {
@@ -71,8 +71,8 @@ func (n *need) lack(ctx context.Context, o Options) string {
 	return strings.ReplaceAll(err.Error(), ": "+fault.ErrUnavailable.Error(), "")
 }
 
-// Probe says of each fault of the catalogue whether it can be injected with the mode and programs
-// of o. It tries the injectors on things of its own, and leaves nothing.
+// Probe reports, for each fault in the catalogue, whether it can be injected with the mode and binaries in o. It tries
+// the injectors on temporary resources, which it cleans up.
 func Probe(ctx context.Context, o Options) []Finding {
 	lacks := map[*need]string{}
 	var findings []Finding
@@ -89,7 +89,7 @@ func Probe(ctx context.Context, o Options) []Finding {
 	return findings
 }
 
-// DefaultMode is Netns where that works, and Loopback elsewhere.
+// DefaultMode returns Netns if this machine supports it, and Loopback otherwise.
 func DefaultMode() Mode {
 	if tryMode(Netns) == nil {
 		return Netns
@@ -136,7 +136,7 @@ func tryCgroup(r fault.Restraint) func(context.Context, Options) error {
 }
 
 func tryDescriptors(context.Context, Options) error {
-	const want = idleConnections + drippingConnections + 2000 // for the workloads
+	const want = idleConnections + drippingConnections + 2000 // 2000 are headroom for the workloads
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
 		return fmt.Errorf("read the limit of open files: %w", err)

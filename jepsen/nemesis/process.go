@@ -23,7 +23,7 @@ func (in *injection) pause(ctx context.Context) error {
 	return in.hold(ctx)
 }
 
-// unlessGone drops the error that a process has ended: then there is nothing to undo.
+// unlessGone returns err, or nil if err means that the process has exited, in which case there is nothing to undo.
 func unlessGone(err error) error {
 	if errors.Is(err, os.ErrProcessDone) {
 		return nil
@@ -52,7 +52,7 @@ func (in *injection) restart(ctx context.Context) error {
 	return in.hold(ctx)
 }
 
-// stop ends a node by SIGTERM. OnExit hears of another exit code than 0.
+// stop stops a node with SIGTERM. A nonzero exit code is reported to OnExit.
 func (c *Cluster) stop(ctx context.Context, n *fault.Node) error {
 	return c.withRetries(ctx, func(ctx context.Context) error {
 		_, err := n.Stop(ctx)

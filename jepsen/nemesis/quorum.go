@@ -18,7 +18,8 @@ const (
 	attemptTimeout = 5 * time.Second
 )
 
-// thenQuorum follows a fault by healing only a majority, which includes the target.
+// thenQuorum returns an injector that runs inject, heals only the target and one peer, and requires that majority to
+// commit a write.
 func thenQuorum(inject injector) injector {
 	return func(in *injection, ctx context.Context) error {
 		if err := inject(in, ctx); err != nil {
@@ -32,7 +33,7 @@ func thenQuorum(inject injector) injector {
 	}
 }
 
-// healAllBut kills a node, and undoes the fault.
+// healAllBut kills the node down and undoes the fault.
 func (in *injection) healAllBut(down *fault.Node) error {
 	in.note("%s stays down", in.Name(down))
 	return errors.Join(down.Kill(), in.undo.unwind())
@@ -48,7 +49,7 @@ func (in *injection) shuffledPeers() (first, second *fault.Node) {
 func (in *injection) expectCommit(ctx context.Context, partner *fault.Node) error {
 	began, b := time.Now(), in.newBallast(in.target)
 	err := awaitCommit(ctx, func(attempt context.Context) error {
-		if err := launch(ctx, in.target, partner); err != nil { // a slow start must outlast the attempt
+		if err := launch(ctx, in.target, partner); err != nil { // uses ctx, so that the attempt's timeout does not abort a slow start
 			return err
 		}
 		return b.commit(attempt)
@@ -61,8 +62,8 @@ func (in *injection) expectCommit(ctx context.Context, partner *fault.Node) erro
 	return ctx.Err()
 }
 
-// awaitCommit repeats a write until it succeeds. No attempt counts toward commitBound for longer
-// than its timeout, so that a stall of the harness is not blamed on the cluster.
+// awaitCommit retries a write until it succeeds. Each attempt counts toward commitBound for at most attemptTimeout, so
+// that a stall of the harness is not blamed on the cluster.
 func awaitCommit(ctx context.Context, write func(context.Context) error) (err error) {
 	for spent := time.Duration(0); spent < commitBound; {
 		began := time.Now()
@@ -80,9 +81,9 @@ func awaitCommit(ctx context.Context, write func(context.Context) error) (err er
 	return fmt.Errorf("%w within %v; the last attempt failed with: %s", ErrNoCommit, commitBound, err.Error())
 }
 
-// stallAfterSnapshot has the target install a snapshot, and then store the next entries so slowly
-// that the leader's request times out. The other follower is killed as the stall ends. Any earlier,
-// the leader could lose its quorum, and a new one would not repeat the request.
+// stallAfterSnapshot has the target install a snapshot and then store the next entries so slowly that the leader's
+// request times out. The other follower is killed only when the stall ends. If it were killed earlier, the leader could
+// lose its quorum, and a new leader would not retry the request.
 func (in *injection) stallAfterSnapshot(ctx context.Context) error {
 	const (
 		latency = 200 * time.Millisecond // time to freeze the disk before the next entries arrive

@@ -38,7 +38,7 @@ func (in *injection) restore(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		transport.CloseIdleConnections() // to the previous process
+		transport.CloseIdleConnections() // these connections lead to the previous process
 		restored := newRestoreClient(spare.Endpoint(), transport)
 		if err := tryRequests(ctx, func(ctx context.Context) error { return check.verify(ctx, restored, label) }); err != nil {
 			return err
@@ -47,7 +47,7 @@ func (in *injection) restore(ctx context.Context) error {
 	return nil
 }
 
-// tryRequests runs requests that cannot be retried. If one fails, nothing is proved either way.
+// tryRequests runs requests that cannot be retried. A failed request is inconclusive, so it is returned as errMissed.
 func tryRequests(ctx context.Context, requests func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -19,8 +19,8 @@ type message struct {
 
 // restoreCheck is a client that remembers its messages and receipt handles across restores.
 type restoreCheck struct {
-	inFlight []message // at the time of the backup
-	visible  []message // likewise
+	inFlight []message // messages that were in flight when the backup was taken
+	visible  []message // messages that were visible when the backup was taken
 	lost     []message // sent after the backup, to the original cluster or to an earlier restore
 }
 
@@ -41,7 +41,7 @@ func (r *restoreCheck) prepare(ctx context.Context, c restoreClient, save func()
 	if r.lost, r.visible, err = c.sendAndReceive(ctx, "after the backup"); err != nil {
 		return err
 	}
-	// A receive that is executed again after a leader change hides messages from this client.
+	// If a receive is re-executed after a leader change, this client never sees the first execution's messages.
 	if got := len(r.inFlight) + len(r.visible) + len(r.lost); got != 3*messagesPerSend {
 		return fmt.Errorf("received %d of %d messages from the cluster", got, 3*messagesPerSend)
 	}

@@ -15,16 +15,16 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 )
 
-// The resources of a restoreCheck. No history knows them.
+// The queues and topic that a restoreCheck uses. Their traffic is not recorded in the history.
 const (
-	restoreName  = "nemesis-restore" // a topic, and a standard queue that is subscribed to it
+	restoreName  = "nemesis-restore" // name of both a topic and the standard queue subscribed to it
 	restoreFIFO  = restoreName + ".fifo"
 	restoreTopic = "arn:aws:sns:us-east-1:000000000000:" + restoreName
 )
 
 var restoreQueues = []string{restoreName, restoreFIFO}
 
-// restoreClient uses those resources through one node, without retries.
+// restoreClient accesses the queues and topic of a restoreCheck through one node, without retries.
 type restoreClient struct {
 	endpoint string
 	sqs      *sqs.Client

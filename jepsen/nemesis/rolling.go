@@ -15,7 +15,7 @@ func (in *injection) rollingUpgrade(ctx context.Context) error {
 	return in.roll(ctx, in.options.OldBinary)
 }
 
-// roll restarts the nodes with a program, each when all serve. The order is the seed's.
+// roll restarts the nodes one at a time with binary, in seeded random order, waiting until all serve after each.
 func (in *injection) roll(ctx context.Context, binary string) error {
 	for _, i := range in.random.Perm(size) {
 		n := in.Nodes()[i]
@@ -33,8 +33,8 @@ func (in *injection) roll(ctx context.Context, binary string) error {
 	return nil
 }
 
-// leaveOldBinary takes a cluster that the earlier release has founded to the program under test,
-// and keeps the way back open.
+// leaveOldBinary upgrades a cluster bootstrapped by the earlier release to the binary under test. It first pins the
+// state version so that rollback remains possible.
 func (c *Cluster) leaveOldBinary(ctx context.Context) error {
 	via := c.Nodes()[0]
 	version, err := via.Ask(ctx, "settings", "get", "state-version")

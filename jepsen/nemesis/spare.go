@@ -10,8 +10,8 @@ import (
 
 const spareName = "n4"
 
-// newSpare returns a node for the duration of one fault, and a view of the cluster that includes it.
-// Workloads and samples never see the node. Heal removes it after all repairs.
+// newSpare returns a spare node for the duration of one fault, and a view of the cluster that includes it. Workloads
+// and status sampling never see the node. Heal wipes it after all repairs.
 func (in *injection) newSpare(ctx context.Context) (*fault.Cluster, *fault.Node, error) {
 	log, err := os.OpenFile(filepath.Join(in.options.LogDir, spareName+".log"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
 	if err != nil {

@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// The measures of a chart, in the units of its SVG.
+// Chart dimensions, in SVG units.
 const (
-	gutter      = 150 // at the left, for the names of lanes
-	columns     = 300 // into which time is cut: a lane has no more shapes, however long the run
+	gutter      = 150 // left margin, which holds the lane names
+	columns     = 300 // number of time slices; bounds the shapes per lane however long the run is
 	columnWidth = 3
 	rightEdge   = gutter + columns*columnWidth
 	axisHeight  = 36
 	laneHeight  = 16
-	letterWidth = 7 // or less, as a rule
+	letterWidth = 7 // width that a character usually does not exceed
 )
 
-// chart is a drawing with time from left to right. It grows downward, lane by lane.
+// chart is an SVG drawing whose horizontal axis is time. It grows downward as lanes are added.
 type chart struct {
 	from, to time.Duration
 
@@ -29,9 +29,9 @@ type chart struct {
 	Labels []label
 }
 
-// The shapes of a chart. Class is one of page.css.
+// The shapes of a chart. Class is a CSS class in page.css.
 type (
-	rule struct { // from top to bottom, with a text above it
+	rule struct { // vertical line with a caption above it
 		X, Y        int
 		Class, Text string
 	}
@@ -55,7 +55,7 @@ func newChart(title string, from, to time.Duration) *chart {
 	return c
 }
 
-// roundUp returns the least of 1, 2, 5, 10, 20, … that is at least v.
+// roundUp returns the smallest of 1, 2, 5, 10, 20, … that is at least v.
 func roundUp(v float64) float64 {
 	unit := math.Pow10(int(math.Log10(max(v, 1))))
 	for _, factor := range []float64{1, 2, 5} {
@@ -66,7 +66,7 @@ func roundUp(v float64) float64 {
 	return 10 * unit
 }
 
-// x is the place of a time; that of a time outside the chart is its edge.
+// x returns the horizontal coordinate of time t, clamped to the edges of the chart.
 func (c *chart) x(t time.Duration) int {
 	share := float64(min(max(t, c.from), c.to)-c.from) / float64(c.to-c.from)
 	return gutter + int(share*(rightEdge-gutter))
@@ -76,7 +76,7 @@ func (c *chart) column(t time.Duration) int { return min((c.x(t)-gutter)/columnW
 
 func (c *chart) shows(from, to time.Duration) bool { return from <= c.to && to >= c.from }
 
-// lane adds room at the bottom, and returns where it begins.
+// lane adds a lane at the bottom of the chart and returns the y coordinate of its top.
 func (c *chart) lane(name string, height int) (y int) {
 	y = c.Height
 	c.Height += height + 3
@@ -86,17 +86,17 @@ func (c *chart) lane(name string, height int) (y int) {
 	return y
 }
 
-// bar draws a span of time, wide enough to be seen.
+// bar draws a time span, at least one column wide so that it is visible.
 func (c *chart) bar(y int, from, to time.Duration, class, tip string) {
 	c.Boxes = append(c.Boxes, box{c.x(from), y, max(c.x(to)-c.x(from), columnWidth), laneHeight, class, tip})
 }
 
-// mark draws the moment of a violation.
+// mark draws a vertical line at the time of a violation.
 func (c *chart) mark(f *finding) {
 	c.Rules = append(c.Rules, rule{c.x(f.Time), laneHeight, "broken", f.Property})
 }
 
-// stretches calls draw for each stretch of equal cells but those of the zero value.
+// stretches calls draw for each run of equal cells, except for runs of the zero value.
 func stretches[T comparable](cells *[columns]T, draw func(cell T, x, width int)) {
 	var zero T
 	for from, to := 0, 0; from < columns; from = to {

@@ -7,11 +7,11 @@ import (
 	"holdfast.internal/jepsen/checker"
 )
 
-// finding is a broken promise, told by its earliest violation.
+// finding is a violated property, represented by its earliest violation.
 type finding struct {
 	checker.Violation
 	Promise checker.Property
-	Count   int // of its violations
+	Count   int // number of violations of the property
 }
 
 // byTime returns the violations, the earliest first.
@@ -19,7 +19,7 @@ func (r *Report) byTime() []checker.Violation {
 	return slices.SortedStableFunc(slices.Values(r.Violations), func(a, b checker.Violation) int { return cmp.Compare(a.Time, b.Time) })
 }
 
-// findings are in the order of time, since later ones often follow from the first.
+// findings returns one finding per violated property, earliest first, since later ones often follow from the first.
 func (r *Report) findings() []*finding {
 	promises := map[string]checker.Property{}
 	for _, p := range checker.Properties() {
@@ -37,7 +37,7 @@ func (r *Report) findings() []*finding {
 	return list
 }
 
-// Place says where and when the promise was broken.
+// Place describes on which node and at what time the property was violated.
 func (f *finding) Place() string {
 	if f.Node == "" {
 		return "at " + seconds(f.Time)
@@ -45,10 +45,10 @@ func (f *finding) Place() string {
 	return "on node " + f.Node + " at " + seconds(f.Time)
 }
 
-// fact is a line of the report, in the text as on the page.
+// fact is a labeled line of the report, used in both the text and HTML formats.
 type fact struct{ Name, Text string }
 
-// stated leaves out the facts without a text.
+// stated removes the facts whose Text is empty.
 func stated(facts []fact) []fact {
 	return slices.DeleteFunc(facts, func(f fact) bool { return f.Text == "" })
 }

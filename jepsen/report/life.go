@@ -11,28 +11,28 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// maxSteps is how many operations of a life are shown.
+// maxSteps is the maximum number of operations shown for one message.
 const maxSteps = 24
 
-// life is what happened to one message, together with the operations that prove a violation.
+// life is the history of one message, together with the operations that prove a violation.
 type life struct {
-	Message string // "" if the violation is about none
+	Message string // message ID; "" if the violation does not concern a message
 	Steps   []step
 	Omitted int
 	Chart   *chart
 }
 
-// step is an operation of a life.
+// step is one operation in the history of a message.
 type step struct {
 	*history.Operation
 	Proof         bool
 	Asked, Answer string
 }
 
-// lifeOf follows the message of a violation through the history: by its id, by the handles
-// that it got, and by its body, which is all that a send without an answer or a raw copy has.
+// lifeOf traces the message of a violation through the history by its ID, its receipt handles and its body. The body is
+// all that identifies a send without a response or a raw delivery.
 func (h *record) lifeOf(v checker.Violation) *life {
-	handles, bodies := map[string]int{}, map[string]bool{} // a handle with its receive count
+	handles, bodies := map[string]int{}, map[string]bool{} // handles maps each receipt handle to its receive count
 	for _, o := range h.operations {
 		if d := deliveryOf(o, v.Message); d != nil {
 			handles[d.Handle], bodies[d.Body] = d.Count, true
@@ -66,7 +66,7 @@ func deliveryOf(o *history.Operation, message string) *history.Delivery {
 	return nil
 }
 
-// example returns the life of the message that was handed out most often, or nil.
+// example returns the history of the most often delivered message, or nil if no message was delivered.
 func (h *record) example() *life {
 	var chosen checker.Violation
 	most := -1
@@ -83,7 +83,7 @@ func (h *record) example() *life {
 	return h.lifeOf(chosen)
 }
 
-// shorten keeps the proof before other steps, and of each what is nearest to a time.
+// shorten trims l to maxSteps steps. It prefers the steps that prove the violation, and then the steps closest to t.
 func (l *life) shorten(t time.Duration) {
 	slices.SortStableFunc(l.Steps, func(a, b step) int {
 		switch {
@@ -100,7 +100,7 @@ func (l *life) shorten(t time.Duration) {
 	})
 }
 
-// draw makes a chart of the steps below the cluster, which includes the time t.
+// draw builds a chart that shows the steps below the cluster's lanes. Its time range includes t.
 func (l *life) draw(h *record, t time.Duration) {
 	const margin = 3 * time.Second
 	from, to := t, t
@@ -113,7 +113,7 @@ func (l *life) draw(h *record, t time.Duration) {
 	for _, s := range l.Steps {
 		y, end := c.lane(fmt.Sprintf("#%d %s", s.ID, s.Kind), laneHeight), lastHeard(s.Operation)
 		if hidden := s.hides(); hidden > 0 {
-			c.bar(y, s.Call, s.Call+hidden, "hidden", s.Asked) // from the call, since no more is certain
+			c.bar(y, s.Call, s.Call+hidden, "hidden", s.Asked) // measured from the call, since only that much is certain
 		}
 		c.bar(y, s.Call, end, shadeClasses[shadeOf(s.Operation)], s.Answer)
 		c.Labels = append(c.Labels, label{c.x(end) + 2*columnWidth, y + laneHeight/2, "", s.Node})
@@ -121,7 +121,7 @@ func (l *life) draw(h *record, t time.Duration) {
 	l.Chart = c
 }
 
-// hides is for how long a step has asked to hide a message, with success.
+// hides returns the delay or visibility timeout that the step applied to a message, or 0 if it did not succeed.
 func (s step) hides() time.Duration {
 	if s.Outcome != history.OK || s.Kind == history.Receive && len(s.Messages) == 0 {
 		return 0
@@ -138,7 +138,7 @@ func (p *phrases) addIf(condition bool, format string, arguments ...any) {
 	}
 }
 
-// describeCall tells what was asked. Count is the receive count of its handle, or 0.
+// describeCall describes o's request. count is the receive count that belongs to its receipt handle, or 0.
 func describeCall(o *history.Operation, count int) string {
 	if o.Kind == history.Post {
 		return "delivery to endpoint " + o.Subscription
@@ -164,7 +164,7 @@ func describeCall(o *history.Operation, count int) string {
 	return strings.Join(p, ", ")
 }
 
-// describeResponse tells the answer, as far as it is about a message.
+// describeResponse describes o's response, focusing on the message with the given ID.
 func describeResponse(o *history.Operation, message string) string {
 	switch {
 	case o.Kind == history.Post:

@@ -12,18 +12,18 @@ import (
 )
 
 const (
-	maxLives = 4   // findings that are drawn
-	maxRows  = 100 // of the lists of violations and faults
+	maxLives = 4   // maximum number of findings that get a message history chart
+	maxRows  = 100 // maximum number of rows in the lists of violations and faults
 )
 
 //go:embed page.html page.css
 var templates embed.FS
 
-// page is what page.html is filled with.
+// page is the data for the page.html template.
 type page struct {
 	Report                              *Report
 	Sections                            []section
-	Example                             *life // of a run without violations
+	Example                             *life // sample message history, shown if the run has no violations
 	Timeline, Clients, Rates, Latencies *chart
 
 	Reasons    []string
@@ -37,11 +37,11 @@ type page struct {
 type section struct {
 	Finding *finding
 	Facts   []fact
-	Life    *life // nil beyond maxLives
+	Life    *life // nil for findings after the first maxLives
 }
 
-// WriteHTML writes the page. It begins with the promise that was broken first, the node and
-// the time. A server that tells no status has no samples.
+// WriteHTML writes the report as an HTML page, which starts with the first violated property, its node and its time.
+// samples is empty if the server does not report its status.
 func (r *Report) WriteHTML(w io.Writer, operations []history.Operation, samples []history.Sample) error {
 	t := template.Must(template.New("page.html").Funcs(template.FuncMap{
 		"text": Printable, "number": Number, "seconds": seconds, "fault": describeFault, "demand": Counter.demand,

@@ -11,16 +11,16 @@ import (
 
 const (
 	plotHeight = 150
-	maxPoints  = 150 // of a curve
+	maxPoints  = 150 // maximum number of points in a curve
 )
 
-// interval is what clients saw in the time of one point of a plot.
+// interval aggregates the client operations in the time span of one point of a plot.
 type interval struct {
-	rates     [len(shadeClasses)]float64 // operations a second
-	latencies []time.Duration            // in order, of good answers that were not asked to wait
+	rates     [len(shadeClasses)]float64 // operations per second, indexed by shade
+	latencies []time.Duration            // sorted latencies of successful requests, excluding long polls
 }
 
-// intervals cuts the run into equal parts of a second or more.
+// intervals divides the run into equal intervals of at least one second.
 func (h *record) intervals() []interval {
 	list := make([]interval, min(maxPoints, h.end/time.Second))
 	length := h.end / time.Duration(len(list))
@@ -40,7 +40,7 @@ func (h *record) intervals() []interval {
 	return list
 }
 
-// percentile is by nearest rank; there must be a latency.
+// percentile returns the p-th percentile latency by the nearest-rank method. in.latencies must not be empty.
 func (in interval) percentile(p int) time.Duration {
 	return in.latencies[(len(in.latencies)*p+99)/100-1]
 }
@@ -70,14 +70,14 @@ func drawLatencies(c *chart, intervals []interval) {
 	}
 }
 
-// plot is a lane for curves.
+// plot is a chart lane in which curves are drawn.
 type plot struct {
 	*chart
 	intervals []interval
 	top       int
 }
 
-// newPlot adds a plot, with a scale of even steps from the bottom up.
+// newPlot adds a plot to c. scale holds the evenly spaced y-axis labels, from bottom to top.
 func newPlot(c *chart, intervals []interval, scale ...string) plot {
 	p := plot{c, intervals, c.lane("", plotHeight+laneHeight) + laneHeight/2}
 	for i, text := range scale {
@@ -90,7 +90,7 @@ func newPlot(c *chart, intervals []interval, scale ...string) plot {
 
 func (p plot) y(share float64) int { return p.top + int((1-min(share, 1))*plotHeight) }
 
-// curve draws a step for each interval, at a share of the plot's height, and a gap where there is none.
+// curve draws a step curve. share returns an interval's value as a fraction of the plot's height, or false for a gap.
 func (p plot) curve(class string, share func(interval) (float64, bool)) {
 	x := func(i int) int { return gutter + i*(rightEdge-gutter)/len(p.intervals) }
 	var data []byte

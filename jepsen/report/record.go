@@ -12,13 +12,13 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// record is a history and the samples of its nodes, each in the order of time.
+// record holds the operations and node status samples of a run, each sorted by time.
 type record struct {
-	operations []*history.Operation // all but faults and stalls
+	operations []*history.Operation // all operations except faults and stalls
 	faults     []*history.Operation
 	stalls     []*history.Operation
-	samples    map[string][]*history.Sample // by node
-	nodes      []string                     // those that were sampled or asked
+	samples    map[string][]*history.Sample // keyed by node name
+	nodes      []string                     // nodes that were sampled or received requests
 	end        time.Duration
 }
 
@@ -53,7 +53,7 @@ func newRecord(operations []history.Operation, samples []history.Sample) *record
 	return h
 }
 
-// lastHeard is the time of an operation's answer, or of its call if it has none.
+// lastHeard returns the time of an operation's response, or of its call if there was no response.
 func lastHeard(o *history.Operation) time.Duration {
 	if o.Return == history.Never {
 		return o.Call
@@ -61,7 +61,7 @@ func lastHeard(o *history.Operation) time.Duration {
 	return o.Return
 }
 
-// seenAt is from when a sample holds: silence from the question on, a status from the answer on.
+// seenAt returns the time from which a sample applies: Call if the node did not respond, and Return otherwise.
 func seenAt(s *history.Sample) time.Duration {
 	if s.Role == "" {
 		return s.Call
@@ -69,7 +69,7 @@ func seenAt(s *history.Sample) time.Duration {
 	return s.Return
 }
 
-// sampleAt returns the last sample of a node up to a time, or nil.
+// sampleAt returns the node's last sample at or before t, or nil.
 func (h *record) sampleAt(node string, t time.Duration) *history.Sample {
 	list := h.samples[node]
 	if i := sort.Search(len(list), func(i int) bool { return seenAt(list[i]) > t }); i > 0 {
@@ -78,7 +78,7 @@ func (h *record) sampleAt(node string, t time.Duration) *history.Sample {
 	return nil
 }
 
-// rolesAt tells what each node had last said of itself at a time.
+// rolesAt describes the role that each node had last reported at time t.
 func (h *record) rolesAt(t time.Duration) string {
 	var roles []string
 	for _, node := range h.nodes {
@@ -99,7 +99,7 @@ func describeRole(s *history.Sample) string {
 	return s.Role
 }
 
-// faultsAround describes the last fault that began up to a time, and the first after it.
+// faultsAround describes the last fault that started at or before t, and the first fault that started after t.
 func (h *record) faultsAround(t time.Duration) (last, next string) {
 	i := sort.Search(len(h.faults), func(i int) bool { return h.faults[i].Call > t })
 	if i > 0 {

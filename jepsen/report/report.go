@@ -14,18 +14,18 @@ type Verdict string
 
 // The verdicts.
 const (
-	Valid     Verdict = "valid"     // no promise was broken, and all was covered
-	Violation Verdict = "violation" // a promise was broken
-	Unknown   Verdict = "unknown"   // none was broken, but the run proves too little
-	Error     Verdict = "error"     // the harness could not do its work
+	Valid     Verdict = "valid"     // no property was violated, and all coverage minimums were met
+	Violation Verdict = "violation" // a property was violated
+	Unknown   Verdict = "unknown"   // no property was violated, but the run is inconclusive
+	Error     Verdict = "error"     // the harness itself failed
 )
 
-// Report is what a run was and what it showed.
+// Report describes the configuration and results of a run.
 type Report struct {
 	Verdict Verdict  `json:"verdict"`
-	Reasons []string `json:"reasons,omitempty"` // why it is Unknown or Error
+	Reasons []string `json:"reasons,omitempty"` // why the verdict is Unknown or Error
 
-	Version   string        `json:"version"` // of the server under test
+	Version   string        `json:"version"` // version of the server under test
 	Profile   string        `json:"profile"`
 	Mode      string        `json:"mode"`
 	Seed      uint64        `json:"seed"`
@@ -38,15 +38,15 @@ type Report struct {
 	Operations    int               `json:"operations"`
 	Unknown       int               `json:"unknown_outcomes"`
 	LeaderChanges int               `json:"leader_changes"`
-	Faults        map[string]int    `json:"faults"`            // how often each was injected
-	Skipped       map[string]string `json:"skipped,omitempty"` // faults that could not be, and why
+	Faults        map[string]int    `json:"faults"`            // number of injections of each fault
+	Skipped       map[string]string `json:"skipped,omitempty"` // faults that could not be injected, with the reason
 
 	Violations []checker.Violation `json:"violations"`
 	Coverage   []Counter           `json:"coverage"`
 	Replay     string              `json:"replay,omitempty"` // the command that runs the same plan again
 }
 
-// Counter says how often something happened that a run must cover.
+// Counter counts the occurrences of a situation that a run must cover.
 type Counter struct {
 	Name    string `json:"name"`
 	Count   int    `json:"count"`

@@ -13,16 +13,16 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// maxReasons is how many reasons of a verdict are shown.
+// maxReasons is the maximum number of Report.Reasons that are shown.
 const maxReasons = 50
 
-// Summary is the last line of the text, which scripts read.
+// Summary returns the last line of the text report, which scripts parse.
 func (r *Report) Summary() string {
 	return fmt.Sprintf("verdict: %s  seed=%d ops=%d leader-changes=%d", r.Verdict, r.Seed, r.Operations, r.LeaderChanges)
 }
 
-// WriteText writes the report for a terminal, where the end is read first: the run, its
-// coverage, the earliest violation of each promise, and the Summary.
+// WriteText writes the report for a terminal, with the most important part last: the run's settings, its coverage, the
+// earliest violation of each property, and the Summary.
 func (r *Report) WriteText(w io.Writer, operations []history.Operation) error {
 	var b strings.Builder
 	line := func(format string, arguments ...any) {
@@ -56,7 +56,7 @@ func (r *Report) WriteText(w io.Writer, operations []history.Operation) error {
 	return nil
 }
 
-// demand is what follows a counter that has a minimum.
+// demand returns the note on the required minimum that is printed after a counter, or "" if there is no minimum.
 func (c Counter) demand() string {
 	switch {
 	case c.Minimum == 0:
@@ -67,7 +67,7 @@ func (c Counter) demand() string {
 	return " (" + Number(c.Minimum) + " needed)"
 }
 
-// facts describe the run.
+// facts returns the report lines that describe the run.
 func (r *Report) facts() []fact {
 	run := fmt.Sprintf("profile %s, mode %s, seed %d", r.Profile, r.Mode, r.Seed)
 	if r.EncryptedNodes > 0 {
@@ -85,7 +85,7 @@ func (r *Report) facts() []fact {
 		{"operations", fmt.Sprintf("%s, %s of them with an unknown outcome", Number(r.Operations), Number(r.Unknown))},
 		{"faults", cmp.Or(strings.Join(injected, ", "), "none")},
 	}
-	skipped := map[string][]string{} // by reason
+	skipped := map[string][]string{} // fault names, keyed by the reason for skipping
 	for _, name := range slices.Sorted(maps.Keys(r.Skipped)) {
 		skipped[r.Skipped[name]] = append(skipped[r.Skipped[name]], name)
 	}
@@ -109,5 +109,5 @@ var labels = map[string]string{
 	checker.AnswersInLogs:      "responses matched to log entries",
 }
 
-// Label is the name of the counter in the text and HTML reports.
+// Label returns the name of the counter as shown in the text and HTML reports.
 func (c Counter) Label() string { return cmp.Or(labels[c.Name], c.Name) }

@@ -10,14 +10,14 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// How many lanes a timeline has at most.
+// Maximum numbers of lanes in a timeline.
 const (
 	maxFaultLanes  = 6
 	maxNodeLanes   = 9
 	maxClientLanes = 48
 )
 
-// drawCluster adds the faults, and for each node its role and how calls to it ended.
+// drawCluster draws the faults and, for each node, its role and the outcomes of the requests to it.
 func (h *record) drawCluster(c *chart) {
 	h.drawFaults(c)
 	calls := stripsBy(c, h.operations, func(o *history.Operation) string { return o.Node })
@@ -34,8 +34,8 @@ func (h *record) drawCluster(c *chart) {
 	stalls.draw(c, "harness stalled")
 }
 
-// drawFaults puts each fault into the first lane that has room for its name. Those that
-// find none share a last lane, without names.
+// drawFaults draws each fault in the first lane that has space for its name. Faults that fit in no lane share a final,
+// unlabeled lane.
 func (h *record) drawFaults(c *chart) {
 	type lane struct{ y, free int }
 	var lanes []lane
@@ -92,7 +92,7 @@ func roleClass(role string) string {
 	return "candidate"
 }
 
-// drawClients adds a lane for each client. If they are too many, neighbours share one.
+// drawClients adds a lane for each client. If there are too many, clients with adjacent numbers share a lane.
 func (h *record) drawClients(c *chart) {
 	laneOf := map[int]int{}
 	for _, o := range h.operations {
@@ -117,7 +117,7 @@ func (h *record) drawClients(c *chart) {
 	}
 }
 
-// shade is what a column of a strip shows. A greater one covers a lesser one.
+// shade is the state that one column of a strip shows. When states overlap, the greater value wins.
 type shade int
 
 const (
@@ -130,7 +130,7 @@ const (
 
 var shadeClasses = [...]string{responded: "answered", unserved: "unserved", noResponse: "unanswered", faulted: "fault", stalled: "stalled"}
 
-// shadeOf counts a 4xx as an answer: workloads ask for refusals all the time.
+// shadeOf classifies o's outcome. A 4xx counts as a normal response, since workloads provoke errors on purpose.
 func shadeOf(o *history.Operation) shade {
 	switch {
 	case o.Outcome == history.Info:
@@ -144,7 +144,7 @@ func shadeOf(o *history.Operation) shade {
 // strip is a thin lane without text.
 type strip [columns]shade
 
-// stripsBy sorts the calls of clients into strips.
+// stripsBy groups the client operations by key and returns a strip for each group.
 func stripsBy[K comparable](c *chart, operations []*history.Operation, key func(*history.Operation) K) map[K]*strip {
 	strips := map[K]*strip{}
 	for _, o := range operations {

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// maxText is about how many bytes of one text are shown.
+// maxText is the approximate length in bytes at which Printable truncates a text.
 const maxText = 1000
 
-// Printable makes any text one line of bounded length that no terminal takes for a command.
+// Printable converts text to a single line of bounded length, escaping control characters so it is safe for terminals.
 func Printable(text string) string {
 	var b strings.Builder
 	for _, r := range text {
@@ -26,7 +26,7 @@ func Printable(text string) string {
 	return b.String()
 }
 
-// Number writes a count with commas between its thousands.
+// Number formats a count with commas as thousands separators.
 func Number(n int) string {
 	if n < 1000 {
 		return strconv.Itoa(n)
@@ -34,8 +34,8 @@ func Number(n int) string {
 	return fmt.Sprintf("%s,%03d", Number(n/1000), n%1000)
 }
 
-// seconds writes a time of the history.
+// seconds formats a history timestamp, such as "12.345 s".
 func seconds(t time.Duration) string { return fmt.Sprintf("%.3f s", t.Seconds()) }
 
-// first returns at most n of a list.
+// first returns at most the first n elements of list.
 func first[T any](list []T, n int) []T { return list[:min(n, len(list))] }

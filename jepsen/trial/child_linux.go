@@ -2,8 +2,8 @@ package main
 
 import "syscall"
 
-// childAttributes keeps Ctrl-C of the terminal from a node, which is told by its
-// parent, and makes it end with its parent even if that is killed.
+// childAttributes shields a node from the terminal's Ctrl-C, since the parent stops the nodes itself. It also makes the
+// node exit when the parent dies, even if the parent is killed.
 func childAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
 }

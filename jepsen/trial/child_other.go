@@ -4,6 +4,5 @@ package main
 
 import "syscall"
 
-// childAttributes keeps Ctrl-C of the terminal from a node, which is told by its
-// parent.
+// childAttributes shields a node from the terminal's Ctrl-C, since the parent stops the nodes itself.
 func childAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }

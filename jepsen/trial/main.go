@@ -1,7 +1,6 @@
-// Command trial runs three nodes of Holdfast on this machine, with a load
-// balancer in front that follows their readiness (make cluster). It is for trying
-// out what happens when nodes die; it ends all of them when it is interrupted.
-// With -roll it has the one that is running restart its nodes (make rolling).
+// Command trial runs three Holdfast nodes on this machine behind a load balancer that tracks their readiness (make
+// cluster). It is for experimenting with node failures, and stops all nodes when it is interrupted. With -roll, it asks
+// the running instance to perform a rolling restart (make rolling).
 package main
 
 import (
@@ -25,7 +24,7 @@ import (
 	"holdfast.internal/jepsen/balance"
 )
 
-// stopTimeout is how long a node may take to end.
+// stopTimeout is how long a node may take to exit.
 const stopTimeout = 10 * time.Second
 
 func main() {
@@ -56,23 +55,24 @@ func main() {
 	}
 }
 
+// trial is a local three-node cluster with its load balancers.
 type trial struct {
 	binary, data        string
 	listen, adminListen string
 	base                int
 	insecure            bool
 
-	starting *sync.Mutex    // held by whoever starts nodes; guards children
-	children map[int]*child // the newest process of each node
+	starting *sync.Mutex    // held while starting nodes; guards children
+	children map[int]*child // most recent process of each node
 }
 
 // child is a process of a node.
 type child struct {
-	ended   chan struct{} // closed when it is gone
-	drained atomic.Bool   // its end is wanted
+	ended   chan struct{} // closed when the process has exited
+	drained atomic.Bool   // set while the node is being drained, so its exit is expected
 }
 
-// check refuses ports that cannot be, and to serve a network unless that is wanted.
+// check rejects invalid ports, and non-loopback listen addresses unless -insecure is set.
 func (t *trial) check() error {
 	if last := t.base + 20 + nodes; t.base < 0 || last > 65535 {
 		return fmt.Errorf("-base %d: expected 0 to %d", t.base, 65535-20-nodes)
@@ -96,7 +96,7 @@ func (t *trial) api(i int) string   { return fmt.Sprintf("127.0.0.1:%d", t.base+
 func (t *trial) admin(i int) string { return fmt.Sprintf("127.0.0.1:%d", t.base+10+i) }
 func (t *trial) peer(i int) string  { return fmt.Sprintf("127.0.0.1:%d", t.base+20+i) }
 
-// run runs everything until ctx is done.
+// run runs the nodes and the load balancers until ctx is done.
 func (t *trial) run(ctx context.Context) error {
 	if err := os.MkdirAll(t.data, 0o700); err != nil {
 		return err
@@ -124,12 +124,12 @@ func (t *trial) run(ctx context.Context) error {
 	}
 	mux := http.NewServeMux()
 	mux.Handle("/", admins)
-	mux.Handle("PUT "+rollPath, t.serveRoll(ctx)) // which no web page can send unasked
+	mux.Handle("PUT "+rollPath, t.serveRoll(ctx)) // PUT, because a web page cannot send it without a CORS preflight
 	defer serve(ln, balancer)()
 	defer serve(adminListener, mux)()
 	t.explain()
 	balancer.Watch(ctx, t.announce)
-	t.awaitChildren() // their last answers pass the balancers
+	t.awaitChildren() // keep the balancers up for the nodes' final responses
 	return nil
 }
 
@@ -141,7 +141,7 @@ func (t *trial) awaitChildren() {
 	}
 }
 
-// balancers are those of the API ports and of the admin ports.
+// balancers creates the load balancers for the API ports and the admin ports.
 func (t *trial) balancers() (api, admin *balance.Balancer, err error) {
 	var apis, admins []string
 	for i := 1; i <= nodes; i++ {
@@ -154,14 +154,14 @@ func (t *trial) balancers() (api, admin *balance.Balancer, err error) {
 	return api, admin, err
 }
 
-// serve serves what comes to ln until the function that it returns is called.
+// serve serves HTTP on ln in the background until the returned function is called.
 func serve(ln net.Listener, handler http.Handler) (end func()) {
 	server := &http.Server{Handler: handler, ReadHeaderTimeout: time.Minute}
 	go func() { _ = server.Serve(ln) }()
 	return func() { _ = server.Close() }
 }
 
-// arguments is the command line of node i.
+// arguments returns the command line of node i.
 func (t *trial) arguments(i int) []string {
 	var members []string
 	for j := 1; j <= nodes; j++ {
@@ -175,8 +175,8 @@ func (t *trial) arguments(i int) []string {
 
 func (t *trial) directory(i int) string { return filepath.Join(t.data, fmt.Sprintf("n%d", i)) }
 
-// startNode starts node i, which runs until ctx is done. Its end by itself ends nothing
-// else: nodes are here to be killed.
+// startNode starts node i, which runs until ctx is done. If the node exits earlier, everything else keeps running,
+// because users are meant to kill nodes.
 func (t *trial) startNode(ctx context.Context, i int) error {
 	output, err := os.OpenFile(t.directory(i)+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -201,7 +201,7 @@ func (t *trial) startNode(ctx context.Context, i int) error {
 	t.children[i] = c
 	go func() {
 		defer close(c.ended)
-		_ = wait() // how it ended is in ProcessState
+		_ = wait() // the exit status is in ProcessState
 		if ctx.Err() == nil && !c.drained.Load() {
 			say("n%d exited (%s)%s; to restart it, run this in another terminal:\n  %s %s",
 				i, cmd.ProcessState, t.reason(i, cmd.ProcessState, began), t.binary, strings.Join(t.arguments(i), " "))
@@ -210,8 +210,8 @@ func (t *trial) startNode(ctx context.Context, i int) error {
 	return nil
 }
 
-// reason is the last line that node i has logged, behind what was logged before it
-// began, if it has ended itself; nothing of one that was killed.
+// reason returns the last line that node i logged after the log file offset began, if the node exited with an error
+// code. It returns "" if the node was killed.
 func (t *trial) reason(i int, end *os.ProcessState, began int64) string {
 	log, err := os.ReadFile(t.directory(i) + ".log")
 	if err != nil || end.ExitCode() <= 0 || int64(len(log)) < began {

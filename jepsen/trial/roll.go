@@ -13,19 +13,19 @@ import (
 )
 
 const (
-	// rollPath is where a running trial, at its admin balancer, is asked to roll. The answer
-	// tells the progress; its trailer rollResult is rollDone, or why the roll has stopped.
+	// rollPath is the route on the admin load balancer that starts a rolling restart. The response body streams the
+	// progress, and the trailer rollResult holds rollDone or the reason why the restart stopped.
 	rollPath   = "/trial/roll"
 	rollResult = "Roll-Result"
 	rollDone   = "done"
 
-	// rollTimeout is how long a node may take to be spared, and to be ready again.
+	// rollTimeout bounds both the wait until a node can be stopped safely and the wait until it is ready again.
 	rollTimeout = 2 * time.Minute
 
 	readyPoll = 50 * time.Millisecond
 )
 
-// askToRoll has the trial that is running restart its nodes, and copies what it tells.
+// askToRoll asks the running trial process for a rolling restart and copies its progress messages to progress.
 func (t *trial) askToRoll(ctx context.Context, progress io.Writer) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPut, "http://"+t.adminListen+rollPath, nil)
 	if err != nil {
@@ -48,7 +48,7 @@ func (t *trial) askToRoll(ctx context.Context, progress io.Writer) error {
 	return nil
 }
 
-// serveRoll is the handler of rollPath, for a trial that runs until ctx is done.
+// serveRoll returns the handler for rollPath. ctx is the lifetime of the whole cluster.
 func (t *trial) serveRoll(ctx context.Context) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Trailer", rollResult)
@@ -61,7 +61,8 @@ func (t *trial) serveRoll(ctx context.Context) http.HandlerFunc {
 	}
 }
 
-// flushing sends what is written at once. It never fails: a roll outlives its reader.
+// flushing is a writer that flushes after every write. It ignores errors, so a client that disconnects cannot break a
+// restart in progress.
 type flushing struct{ w http.ResponseWriter }
 
 func (f flushing) Write(b []byte) (int, error) {
@@ -70,8 +71,8 @@ func (f flushing) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// roll restarts the nodes with the program as it is on disk now, each when the one before is
-// ready. Those that are down start first. If wanted ends, no further node is stopped.
+// roll restarts the nodes one at a time with the binary currently on disk, waiting for each to be ready. Nodes that are
+// down are started first. Once the context wanted is done, no further node is stopped.
 func (t *trial) roll(ctx, wanted context.Context, progress io.Writer) error {
 	if !t.starting.TryLock() {
 		return errors.New("another rolling restart is in progress")
@@ -102,7 +103,7 @@ func (t *trial) roll(ctx, wanted context.Context, progress io.Writer) error {
 	return nil
 }
 
-// isDown reports whether node i runs neither here nor in another terminal.
+// isDown reports whether node i is not running, either as a child of this process or in another terminal.
 func (t *trial) isDown(ctx context.Context, i int) bool {
 	select {
 	case <-t.children[i].ended:
@@ -112,7 +113,7 @@ func (t *trial) isDown(ctx context.Context, i int) bool {
 	}
 }
 
-// drain stops node i as soon as the others can do without it.
+// drain stops node i as soon as the rest of the cluster can tolerate its absence.
 func (t *trial) drain(ctx context.Context, progress io.Writer, i int) error {
 	child := t.children[i]
 	child.drained.Store(true)
@@ -149,7 +150,7 @@ func (t *trial) bringUp(ctx context.Context, progress io.Writer, which ...int) e
 	return nil
 }
 
-// checkReady returns nil if node i says that it is ready.
+// checkReady returns nil if the readiness check of node i succeeds.
 func (t *trial) checkReady(ctx context.Context, i int) error {
 	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()

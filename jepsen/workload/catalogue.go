@@ -7,31 +7,31 @@ import (
 	"holdfast.internal/jepsen/checker"
 )
 
-// Workload is one way to use a broker. Any of them can run side by side in one Env.
+// Workload describes one pattern of using a broker. Any combination of workloads can run concurrently in one Env.
 type Workload struct {
 	Name    string
-	Text    string // what it does, in a line
-	Topics  bool   // it needs SNS
-	Listens bool   // it needs Env.Listen
-	Weight  int    // its share of the rate of a mixed run; 0 counts as 1
+	Text    string // one-line description
+	Topics  bool   // the workload needs SNS
+	Listens bool   // the workload needs Env.Listen
+	Weight  int    // relative share of the request rate in a mixed run; 0 counts as 1
 	New     func(*Env) Load
 
-	Admin        bool // it needs Node.Admin or Env.SetSetting
-	Events       bool // it needs EventBridge or its Scheduler, on nodes with this machine's clock
-	StateVersion int  // the lowest that it works with
+	Admin        bool // the workload needs Node.Admin or Env.SetSetting
+	Events       bool // the workload needs EventBridge or Scheduler, on nodes that share this machine's clock
+	StateVersion int  // lowest state version that the workload supports
 }
 
-// Load is a workload in one run. Its methods are called one after the other.
+// Load is the instance of a workload in one run. Its methods are called sequentially.
 type Load interface {
-	// Setup makes its queues and topics, tells the checks about them, and returns what
-	// a run must cover.
+	// Setup creates the workload's queues and topics, registers them in options for the checker, and returns the
+	// coverage minimums of a run.
 	Setup(ctx context.Context, options *checker.Options) ([]checker.Minimum, error)
-	// Run makes about rate calls a second until ctx ends. Calls under way are not cut short.
+	// Run makes about rate requests per second until ctx is done. Requests in progress are not canceled.
 	Run(ctx context.Context, rate float64)
-	// Drain collects what is left after the last fault. If it fails, the history must
-	// not be judged as drained.
+	// Drain receives the messages that remain after the last fault. If it fails, the checker must not treat the queues
+	// as drained.
 	Drain(ctx context.Context) error
-	// Remove deletes what it has made, also after a Setup that failed.
+	// Remove deletes the resources that the workload created, even after a failed Setup.
 	Remove(ctx context.Context) error
 }
 
@@ -47,7 +47,7 @@ func Catalogue() []Workload {
 // eventsVersion is the state version that added event buses and schedules.
 const eventsVersion = 5
 
-// targetRole makes a queue policy unnecessary. Holdfast does not assume it.
+// targetRole is the IAM role given to targets so that their queues need no policy. Holdfast never assumes the role.
 const targetRole = "arn:aws:iam::000000000000:role/jepsen"
 
 func eventWorkloads() []Workload {

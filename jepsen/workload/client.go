@@ -15,42 +15,40 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// DefaultTimeout is how long a call may take beyond the wait of a receive.
+// DefaultTimeout is how long a request may take, in addition to the wait time of a long poll.
 const DefaultTimeout = 5 * time.Second
 
-// Queue is a queue as its creator knows it.
+// Queue identifies a queue by name and URL.
 type Queue struct {
 	Name string
 	URL  string
 }
 
-// Client is one client of a broker: a process of a history, that has one
-// operation under way at a time.
+// Client is one client of a broker. It corresponds to one Process in the history and runs one operation at a time.
 type Client struct {
 	Endpoint string
 	Recorder *history.Recorder
 	Process  int
-	Phase    string        // of its operations
-	Timeout  time.Duration // 0: DefaultTimeout
-	HTTP     *http.Client  // nil: http.DefaultClient
+	Phase    string        // recorded as the Phase of the client's operations
+	Timeout  time.Duration // request timeout; 0 means DefaultTimeout
+	HTTP     *http.Client  // nil means http.DefaultClient
 
-	Credentials aws.CredentialsProvider // nil: requests are not signed
-	Region      string                  // "": us-east-1
+	Credentials aws.CredentialsProvider // if nil, requests are not signed
+	Region      string                  // "" means us-east-1
 
-	router *router // chooses in place of Endpoint, if set
+	router *router // if set, picks the node for each request and overrides Endpoint
 }
 
-// response is what is known after a call.
+// response is the outcome of one request.
 type response struct {
 	outcome history.Outcome
 	status  int
-	code    string // error code, or what went wrong
+	code    string // AWS error code, or a description of the transport error
 	index   uint64
 	node    string
 }
 
-// noResponse judges a call without an answer: only one that never reached a
-// connection certainly did nothing.
+// noResponse classifies a request that got no response. It certainly had no effect only if dialing failed.
 func noResponse(err error) response {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		return response{outcome: history.Fail, code: err.Error()}
@@ -63,12 +61,11 @@ func (a response) put(o *history.Operation) {
 	o.Node = a.node
 }
 
-// RefusedError is the error of a call that is not recorded and that was not answered
-// with success.
+// RefusedError is the error returned by an unrecorded request that did not succeed.
 type RefusedError struct {
 	Action  string
-	Status  int    // of the HTTP answer; 0 if there was none
-	Code    string // the AWS error code, or what went wrong on the way
+	Status  int    // HTTP status code; 0 if there was no response
+	Code    string // AWS error code, or a description of the transport error
 	Outcome history.Outcome
 }
 
@@ -76,8 +73,8 @@ func (r *RefusedError) Error() string {
 	return fmt.Sprintf("%s: status %d, %s", r.Action, r.Status, cmp.Or(r.Code, http.StatusText(r.Status)))
 }
 
-// record invokes the operations, lets f make the call and set their results, and
-// completes them.
+// record records the invocation of the operations, calls f to make the request and set their results, and then records
+// their completion.
 func (c *Client) record(operations []history.Operation, f func([]history.Operation)) []history.Operation {
 	for i := range operations {
 		operations[i].Process, operations[i].Phase = c.Process, c.Phase
@@ -91,7 +88,7 @@ func (c *Client) record(operations []history.Operation, f func([]history.Operati
 	return invoked
 }
 
-// recordSQS records an operation that is one call of SQS. call sets its results.
+// recordSQS records an operation that consists of one SQS request. call makes the request and sets the results.
 func (c *Client) recordSQS(ctx context.Context, o history.Operation, call func(context.Context, *sqs.Client, *history.Operation) error) history.Operation {
 	return c.record([]history.Operation{o}, func(invoked []history.Operation) {
 		o := &invoked[0]

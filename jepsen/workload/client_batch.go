@@ -13,11 +13,10 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// maxEntries is the most entries of a batch, and the most messages of a receive.
+// maxEntries is the maximum number of entries in a batch, and of messages returned by a receive.
 const maxEntries = 10
 
-// batchResults gathers what the answer to a batch says of each entry. The id of an
-// entry is its index.
+// batchResults collects the per-entry results of a batch response. An entry's ID is its index in the batch.
 type batchResults struct {
 	entries    []history.Operation
 	successful []string
@@ -26,7 +25,7 @@ type batchResults struct {
 
 func entryID(i int) *string { return new(strconv.Itoa(i)) }
 
-// succeeded notes a success and returns its entry; a spare one if the id is none.
+// succeeded records the success of the entry with the given ID and returns that entry, or a dummy if the ID is unknown.
 func (b *batchResults) succeeded(id *string) *history.Operation {
 	b.successful = append(b.successful, aws.ToString(id))
 	if i, err := strconv.Atoi(aws.ToString(id)); err == nil && i >= 0 && i < len(b.entries) {
@@ -35,7 +34,7 @@ func (b *batchResults) succeeded(id *string) *history.Operation {
 	return &history.Operation{}
 }
 
-// of returns what is known of one entry, if a is the answer to the whole.
+// of returns the outcome of the entry with the given ID. a is the response to the batch as a whole.
 func (b *batchResults) of(id string, a response) response {
 	if a.outcome != history.OK {
 		return a
@@ -65,7 +64,7 @@ func (b *batchResults) of(id string, a response) response {
 	return a
 }
 
-// batch records the entries of one call. Without entries there is no call.
+// batch makes one batch request and records each entry as an operation. It does nothing if entries is empty.
 func (c *Client) batch(ctx context.Context, entries []history.Operation, call func(context.Context, *sqs.Client, *batchResults) error) []history.Operation {
 	if len(entries) == 0 {
 		return nil
@@ -91,10 +90,10 @@ func (c *Client) SendBatch(ctx context.Context, q Queue, bodies []string) []hist
 	return c.SendFIFO(ctx, q, messages...)
 }
 
-// FIFOMessage is what is sent to a FIFO queue.
+// FIFOMessage is a message to send to a FIFO queue.
 type FIFOMessage struct{ Body, Group, DedupID string }
 
-// SendFIFO is SendBatch with groups and deduplication ids.
+// SendFIFO is like SendBatch, but with message group IDs and deduplication IDs.
 func (c *Client) SendFIFO(ctx context.Context, q Queue, messages ...FIFOMessage) []history.Operation {
 	var entries []history.Operation
 	in := &sqs.SendMessageBatchInput{QueueUrl: &q.URL}
@@ -142,7 +141,7 @@ func (c *Client) DeleteBatch(ctx context.Context, q Queue, handles []string) []h
 	})
 }
 
-// changeBatch sets the visibility timeout of up to ten messages, to a second or more.
+// changeBatch sets the visibility timeout of up to ten messages. visibility must be at least one second.
 func (c *Client) changeBatch(ctx context.Context, q Queue, handles []string, visibility time.Duration) {
 	var entries []history.Operation
 	in := &sqs.ChangeMessageVisibilityBatchInput{QueueUrl: &q.URL}

@@ -16,11 +16,10 @@ import (
 	"github.com/aws/smithy-go"
 )
 
-// maxResponse bounds the answers that are read, in bytes.
+// maxResponse is the maximum number of bytes read from a response body.
 const maxResponse = 16 << 20
 
-// Call makes any call of SQS, with JSON as the caller shapes it, and does not record
-// it. The error is a *RefusedError.
+// Call invokes any SQS action with in as the JSON request, and does not record it. Errors are of type *RefusedError.
 func (c *Client) Call(ctx context.Context, action string, in, out any) error {
 	return c.callJSON(ctx, sqsAPI, action, in, out).err(action)
 }

@@ -17,7 +17,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// setPaused pauses a queue until it is resumed, or resumes it.
+// setPaused pauses a queue indefinitely, or resumes it.
 func (c *Client) setPaused(ctx context.Context, q Queue, paused bool) history.Operation {
 	operation, until := history.Operation{Kind: history.Resume, Queue: q.Name}, "0"
 	if paused {
@@ -29,7 +29,7 @@ func (c *Client) setPaused(ctx context.Context, q Queue, paused bool) history.Op
 	})
 }
 
-// control defers a message or parks its group. The kind is also the prefix of the receipt handle.
+// control defers a message or parks its group, by calling ChangeMessageVisibility with kind as a receipt handle prefix.
 func (c *Client) control(ctx context.Context, kind history.Kind, q Queue, m history.Delivery, visibility time.Duration) {
 	operation := history.Operation{Kind: kind, Queue: q.Name, Handle: m.Handle, Group: m.Group, Visibility: visibility}
 	c.recordSQS(ctx, operation, func(ctx context.Context, api *sqs.Client, _ *history.Operation) error {

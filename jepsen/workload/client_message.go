@@ -13,14 +13,14 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// wholeSeconds is a duration as the SDK takes it. It leaves an optional 0 out of the
-// request, so that the queue's default applies.
+// wholeSeconds converts d to seconds for the SDK. The SDK omits an optional parameter that is 0, so the queue's default
+// applies.
 func wholeSeconds(d time.Duration) int32 { return int32(d / time.Second) }
 
-// orDefault is what the broker makes of an optional duration that the SDK has sent.
+// orDefault maps 0 to history.QueueDefault, because the SDK omits a zero duration and the broker uses the default.
 func orDefault(d time.Duration) time.Duration { return cmp.Or(d, history.QueueDefault) }
 
-// optional is nil for "".
+// optional returns a pointer to s, or nil if s is empty.
 func optional(s string) *string {
 	if s == "" {
 		return nil
@@ -28,7 +28,7 @@ func optional(s string) *string {
 	return &s
 }
 
-// Send sends one message; a delay of 0 or history.QueueDefault is that of the queue.
+// Send sends one message. A delay of 0 or history.QueueDefault selects the queue's own delay.
 func (c *Client) Send(ctx context.Context, q Queue, body string, delay time.Duration) history.Operation {
 	operation := history.Operation{Kind: history.Send, Queue: q.Name, Body: body, Delay: orDefault(delay)}
 	return c.recordSQS(ctx, operation, func(ctx context.Context, api *sqs.Client, o *history.Operation) error {
@@ -40,13 +40,12 @@ func (c *Client) Send(ctx context.Context, q Queue, body string, delay time.Dura
 	})
 }
 
-// Receive receives up to limit messages; a visibility of 0 or history.QueueDefault is
-// that of the queue.
+// Receive receives up to limit messages. A visibility of 0 or history.QueueDefault selects the queue's own timeout.
 func (c *Client) Receive(ctx context.Context, q Queue, limit int, visibility, wait time.Duration) history.Operation {
 	return c.ReceiveAttempt(ctx, q, "", limit, visibility, wait)
 }
 
-// ReceiveAttempt is Receive with a ReceiveRequestAttemptId; "" for none.
+// ReceiveAttempt is like Receive, but sends attempt as the ReceiveRequestAttemptId unless it is empty.
 func (c *Client) ReceiveAttempt(ctx context.Context, q Queue, attempt string, limit int, visibility, wait time.Duration) history.Operation {
 	operation := history.Operation{Kind: history.Receive, Queue: q.Name, Max: limit, Visibility: orDefault(visibility), Wait: wait, Attempt: attempt}
 	return c.recordSQS(ctx, operation, func(ctx context.Context, api *sqs.Client, o *history.Operation) error {
@@ -69,7 +68,7 @@ func deliveryOf(m types.Message) history.Delivery {
 	number := func(name string) int64 {
 		n, err := strconv.ParseInt(m.Attributes[name], 10, 64)
 		if err != nil {
-			return -1 // the checks will not like it
+			return -1 // an invalid value, which the checker will flag
 		}
 		return n
 	}

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// visibilityTimeout is the attribute that the operations on queues write and read.
+// visibilityTimeout is the queue attribute that the CreateQueue, Set and Get operations write and read.
 const visibilityTimeout = "VisibilityTimeout"
 
 // CreateQueue creates a queue with the given attributes. It is not recorded.
@@ -24,7 +24,7 @@ func (c *Client) CreateQueue(ctx context.Context, name string, attributes map[st
 	return Queue{Name: name, URL: out.QueueUrl}, err
 }
 
-// removeQueue deletes the queue of a name, if there is one. It is not recorded.
+// removeQueue deletes the named queue if it exists. The requests are not recorded.
 func (c *Client) removeQueue(ctx context.Context, name string) error {
 	var found struct{ QueueUrl string } //nolint:revive // the name on the wire
 	err := c.Call(ctx, "GetQueueUrl", map[string]any{"QueueName": name}, &found)
@@ -37,7 +37,7 @@ func (c *Client) removeQueue(ctx context.Context, name string) error {
 	return err
 }
 
-// Count reads the three counters of a queue.
+// Count reads a queue's numbers of visible, in-flight and delayed messages.
 func (c *Client) Count(ctx context.Context, q Queue) history.Operation {
 	operation := history.Operation{Kind: history.Count, Queue: q.Name}
 	return c.recordSQS(ctx, operation, func(ctx context.Context, api *sqs.Client, o *history.Operation) error {
@@ -55,8 +55,7 @@ func (c *Client) Count(ctx context.Context, q Queue) history.Operation {
 	})
 }
 
-// manage records an operation on a queue as a whole. value is the VisibilityTimeout or
-// the tag, for those kinds that write one.
+// manage performs and records a queue-level operation. value is the VisibilityTimeout or tag value to write, if any.
 func (c *Client) manage(ctx context.Context, kind history.Kind, q Queue, value string) history.Operation {
 	switch kind {
 	case history.Tag:

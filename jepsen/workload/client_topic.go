@@ -22,11 +22,11 @@ import (
 // levelAttribute is the message attribute that filter policies look at.
 const levelAttribute = "level"
 
-// callSNS makes one call, given as a method of the SDK's client. The output is never nil.
+// callSNS makes one SNS request by calling method, a method of the SDK client. The returned output is never nil.
 func callSNS[In, Out any](ctx context.Context, c *Client, method func(*sns.Client, context.Context, *In, ...func(*sns.Options)) (*Out, error), in *In) (*Out, response) {
 	out := new(Out)
 	a := c.do(ctx, 0, func(ctx context.Context, config aws.Config) error {
-		if config.Credentials == nil { // SNS wants a signature even where any key will do
+		if config.Credentials == nil { // SNS requires a signature even when any key is accepted
 			config.Credentials = credentials.NewStaticCredentialsProvider("test", "test", "")
 		}
 		got, err := method(sns.NewFromConfig(config), ctx, in)
@@ -38,10 +38,10 @@ func callSNS[In, Out any](ctx context.Context, c *Client, method func(*sns.Clien
 	return out, a
 }
 
-// nameIn returns the name of the topic or queue that an ARN stands for.
+// nameIn returns the topic or queue name from an ARN.
 func nameIn(arn string) string { return arn[strings.LastIndexByte(arn, ':')+1:] }
 
-// onTopic records one operation on a topic, which call makes.
+// onTopic records o as an operation on topic. call makes the request.
 func (c *Client) onTopic(topic string, o history.Operation, call func(*history.Operation) response) (a response) {
 	o.Topic = nameIn(topic)
 	c.record([]history.Operation{o}, func(o []history.Operation) {
@@ -51,7 +51,7 @@ func (c *Client) onTopic(topic string, o history.Operation, call func(*history.O
 	return a
 }
 
-// publish publishes one message, or up to ten in a batch, as the operations ask.
+// publish publishes and records one message per operation, using PublishBatch (up to ten) if there are several.
 func (c *Client) publish(ctx context.Context, topic string, operations []history.Operation) {
 	entries := make([]types.PublishBatchRequestEntry, len(operations))
 	for i := range operations {
@@ -97,13 +97,13 @@ func (c *Client) publishBatch(ctx context.Context, topic string, entries []types
 
 // subscriber is a queue or an endpoint that a topic delivers to.
 type subscriber struct {
-	name               string // in the history
-	topic              string // ARN
+	name               string // name of the subscription in the history
+	topic              string // ARN of the topic
 	protocol, endpoint string
-	filter             history.Filter    // that it begins with
-	attributes         map[string]string // of the subscription, but for its filter
-	queue              *ownQueue         // where its messages or its dead letters end up
-	arn                string            // of the subscription; "" while there is none
+	filter             history.Filter    // initial filter policy
+	attributes         map[string]string // subscription attributes other than the filter policy
+	queue              *ownQueue         // queue that receives the subscription's messages or dead letters
+	arn                string            // ARN of the subscription; "" while not subscribed
 }
 
 func filterPolicy(f history.Filter) string {
@@ -142,8 +142,8 @@ func (c *Client) unsubscribe(ctx context.Context, s *subscriber) {
 	})
 }
 
-// collect receives from a subscriber's queue, and deletes what it has recorded. The
-// delete is not recorded: a message that comes again is known by its id.
+// collect receives from a subscriber's queue, records the messages and deletes them. The delete is not recorded, since
+// a redelivered message can be recognized by its ID.
 func (c *Client) collect(ctx context.Context, s *subscriber) history.Operation {
 	seen := &sqs.DeleteMessageBatchInput{QueueUrl: &s.queue.URL}
 	o := history.Operation{Kind: history.Collect, Topic: nameIn(s.topic), Subscription: s.name, Queue: s.queue.Name, Max: maxEntries}
@@ -174,7 +174,7 @@ func (c *Client) collect(ctx context.Context, s *subscriber) history.Operation {
 	return o
 }
 
-// topics returns the ARNs on all pages of ListTopics. It is not recorded.
+// topics returns the ARNs from all pages of ListTopics. The requests are not recorded.
 func (c *Client) topics(ctx context.Context) (arns []string, _ response) {
 	for in := (&sns.ListTopicsInput{}); ; {
 		out, a := callSNS(ctx, c, (*sns.Client).ListTopics, in)
@@ -187,19 +187,19 @@ func (c *Client) topics(ctx context.Context) (arns []string, _ response) {
 	}
 }
 
-// envelope is the document in which a topic delivers a message, or asks for a confirmation.
+// envelope is the JSON document in which SNS delivers a message or a subscription confirmation request.
 type envelope struct {
 	MessageID      string `json:"MessageId"`
 	Message        string
 	SequenceNumber history.Sequence
 	Token          string
 
-	// Of an event of a bus.
+	// Set only for events delivered by an event bus.
 	ID     string
 	Detail *struct{ Body string }
 }
 
-// openEnvelope reads a delivery. One that is raw becomes the Message.
+// openEnvelope parses a delivered body. A raw delivery, which has no envelope, is returned as the Message field.
 func openEnvelope(text string) (e envelope) {
 	if json.Unmarshal([]byte(text), &e) != nil {
 		return envelope{Message: text}

@@ -1,21 +1,18 @@
-// Package workload drives queues as applications do and records what it asked
-// and was told in a history: producers, and consumers that delete, extend,
-// release, forget and come back late.
+// Package workload uses queues the way applications do, and records the requests and responses in a history. It has
+// producers, and consumers that delete, extend, release or abandon messages, or act on them late.
 //
-// Its client is the AWS SDK without retries, and knows when a failed call certainly
-// did nothing.
+// Its client is the AWS SDK without retries, and detects when a failed request certainly had no effect.
 //
-// The workloads of the Catalogue make their own queues under the prefix of an Env, say
-// what a run must cover, and can be mixed. Those of queues need nothing but
-// the API of SQS. A check sees only what a workload provokes, so each is tested against
-// a reference model with the flaws that it is meant to find. Standard, FIFO and Register
-// are for tests that bring their own queues.
+// The workloads in the Catalogue create their own queues under an Env's prefix, declare what a run must cover, and can
+// be combined. The queue workloads need only the SQS API. A checker can only detect what a workload provokes, so each
+// workload is tested against a reference model with the bugs that it is meant to find. Standard, FIFO and Register are
+// for tests that supply their own queues.
 //
-// The workloads of topics subscribe queues of their own, and an HTTP endpoint in this
-// process that records each attempt and misbehaves by the seed (endpoint_script.go).
+// The topic workloads subscribe their own queues, and an in-process HTTP endpoint that records each delivery attempt
+// and misbehaves according to the seed (endpoint_script.go).
 //
-// The workloads of queue controls and event source mappings also need the admin port, so the
-// model does not run them; planted bugs (jepsen/mutants) test them instead.
+// The workloads for queue controls and event source mappings also need the admin port, so they do not run against the
+// model; planted bugs (jepsen/mutants) test them instead.
 //
-// The workloads of event buses and schedules collect their queues as those of topics do.
+// The event bus and schedule workloads read their target queues in the same way as the topic workloads.
 package workload

@@ -13,15 +13,15 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// endpoint is the HTTP server that a topic posts to. It records each attempt, and answers by
-// the script of the path.
+// endpoint is the HTTP server to which topics deliver. It records each delivery attempt and responds according to the
+// script for the request's path.
 type endpoint struct {
 	env    *Env
 	url    string
 	server *http.Server
-	tokens map[string]chan string // of confirmations, by path
+	tokens map[string]chan string // subscription confirmation tokens, keyed by path
 
-	// When hostile ends, the endpoint accepts everything.
+	// hostile is canceled by relent. From then on, the endpoint accepts every delivery.
 	hostile context.Context
 	relent  context.CancelFunc
 
@@ -29,7 +29,7 @@ type endpoint struct {
 	attempts map[scripted]int
 }
 
-// scripted is what a script is drawn for.
+// scripted identifies one message on one path. Each such pair gets its own sequence of replies.
 type scripted struct {
 	path    string
 	message history.Name
@@ -46,7 +46,7 @@ func startEndpoint(env *Env) (*endpoint, error) {
 	}
 	e.hostile, e.relent = context.WithCancel(context.Background())
 	e.server = &http.Server{Handler: e, ReadHeaderTimeout: time.Minute}
-	go func() { _ = e.server.Serve(listener) }() // it ends with close
+	go func() { _ = e.server.Serve(listener) }() // Serve returns when close is called
 	return e, nil
 }
 
@@ -63,10 +63,10 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	path, message := strings.TrimPrefix(r.URL.Path, "/"), openEnvelope(string(text))
 	if message.Token != "" {
-		w.Header().Set("Connection", "close") // as all replies do
+		w.Header().Set("Connection", "close") // like every other reply of this endpoint
 		select {
 		case e.tokens[path] <- message.Token:
-		default: // a repetition
+		default: // repeated confirmation request; a token is already waiting
 		}
 		return
 	}
@@ -82,11 +82,11 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		reply = hangUp
 	}
 	o.Status = reply.status
-	e.env.Recorder.Complete(o) // before the broker can act on the answer
+	e.env.Recorder.Complete(o) // record before the broker can act on the response
 	reply.write(w)
 }
 
-// next returns the reply to the next attempt of a message.
+// next returns the reply to the next delivery attempt of a message.
 func (e *endpoint) next(path, body string) reply {
 	name, err := history.ParseBody(body)
 	script := scripts[path]

@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// reply is how the endpoint treats one attempt.
+// reply describes how the endpoint responds to one delivery attempt.
 type reply struct {
 	manner string
-	delay  time.Duration // before it answers
-	status int           // 0: it resets the connection
-	pause  time.Duration // after each byte of the head
-	length int           // of the body
+	delay  time.Duration // time to wait before responding
+	status int           // HTTP status code; 0 resets the connection instead
+	pause  time.Duration // pause after each byte of the response header
+	length int           // length of the response body in bytes
 }
 
 var (
@@ -33,13 +33,13 @@ var (
 	}
 )
 
-// flapPeriod is how often the flapping path is up for a second. It is longer than a
-// schedule of retries, so some messages are delivered and some given up.
+// flapPeriod is the cycle of the "flapping" path, which is up for one second per cycle. It is longer than the retry
+// schedule, so some deliveries succeed and others fail permanently.
 const flapPeriod = 20 * time.Second
 
-// scripts draw the replies to the attempts of one message, by path; the last is repeated.
-// Each path has a circuit breaker of its own, so attempts that hang do not hold up the
-// schedules of those that fail.
+// scripts maps each path to a function that picks the replies to successive delivery attempts of one message. The last
+// reply repeats. The broker has a separate circuit breaker for each path, so hanging attempts do not delay the retries
+// on failing paths.
 var scripts = map[string]func(random *rand.Rand, now time.Duration) []reply{
 	"healthy": func(*rand.Rand, time.Duration) []reply { return []reply{accept} },
 	"failing": func(random *rand.Rand, _ time.Duration) []reply {
@@ -64,7 +64,7 @@ var scripts = map[string]func(random *rand.Rand, now time.Duration) []reply{
 	},
 }
 
-// write answers on the bare connection, for as long as the broker listens.
+// write sends the reply on the hijacked connection, stopping early if the broker disconnects.
 func (r reply) write(w http.ResponseWriter) {
 	conn, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
@@ -72,16 +72,16 @@ func (r reply) write(w http.ResponseWriter) {
 	}
 	defer func() { _ = conn.Close() }()
 	if tcp, ok := conn.(*net.TCPConn); ok {
-		_ = tcp.SetWriteBuffer(16 << 10) // else the kernel takes megabytes that nobody reads
+		_ = tcp.SetWriteBuffer(16 << 10) // otherwise the kernel buffers megabytes that the broker never reads
 		if r.status == 0 {
-			_ = tcp.SetLinger(0) // a plain close is a failure too
+			_ = tcp.SetLinger(0) // if this fails, a normal close also fails the delivery
 		}
 	}
 	if r.status == 0 || conn.SetDeadline(time.Now().Add(time.Minute)) != nil {
 		return
 	}
-	// No connection is kept: a request on one that breaks is sent again within the attempt.
-	// Nothing subscribes /moved, so a redirect that is followed shows as a violation.
+	// Keep-alive is disabled because the broker resends a request within the same attempt if a reused connection
+	// breaks. Nothing subscribes to /moved, so following the redirect shows up as a violation.
 	head := fmt.Appendf(nil, "HTTP/1.1 %d %s\r\nConnection: close\r\nLocation: /moved\r\nContent-Length: %d\r\n\r\n", r.status, http.StatusText(r.status), r.length)
 	step := len(head)
 	if r.pause > 0 {

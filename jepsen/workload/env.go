@@ -14,46 +14,45 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// Node is a server that clients can ask.
+// Node is a server to which clients can send requests.
 type Node struct {
 	Name, Endpoint string
-	Admin          string // the URL of its admin port; "" if that is not known
+	Admin          string // URL of the admin port; "" if unknown
 }
 
-// Env is what the workloads of one run share.
+// Env holds the configuration and state shared by the workloads of one run.
 type Env struct {
 	Recorder *history.Recorder
 	Seed     uint64
-	// Prefix begins the name of every queue and topic, and goes into the bodies: up to
-	// 40 letters, digits and hyphens that no other run has.
+	// Prefix starts the name of every queue and topic, and is embedded in message bodies. It must be unique to the run
+	// and consist of at most 40 letters, digits and hyphens.
 	Prefix string
 
-	// Nodes returns the nodes as they are now, at least one. It is asked for each call.
+	// Nodes returns the current nodes, of which there must be at least one. It is called for every request.
 	Nodes     func() []Node
-	Transport http.RoundTripper // reaches the nodes; nil: http.DefaultTransport
-	// Balancer takes a request to a node of its own choice, as balance.Balancer.Transport
-	// does. Without one clients are direct or sticky.
+	Transport http.RoundTripper // transport to the nodes; nil means http.DefaultTransport
+	// Balancer sends each request to a node of its choice, like balance.Balancer.Transport. If it is nil, clients use
+	// only the Direct and Sticky routes.
 	Balancer    http.RoundTripper
-	Credentials aws.CredentialsProvider // nil: requests are not signed
-	Region      string                  // "": us-east-1
-	Timeout     time.Duration           // of a call; 0: DefaultTimeout
+	Credentials aws.CredentialsProvider // if nil, requests are not signed
+	Region      string                  // "" means us-east-1
+	Timeout     time.Duration           // request timeout; 0 means DefaultTimeout
 
-	// Listen opens a port that the nodes can call; nil if there is none.
+	// Listen opens a listener that the nodes can reach. It is nil if that is not possible.
 	Listen func() (net.Listener, error)
 
-	// SetSetting changes a setting of the cluster; nil if the harness must not.
+	// SetSetting changes a cluster setting. It is nil if the harness is not allowed to change settings.
 	SetSetting func(ctx context.Context, name, value string) error
 
-	// What the broker is set to.
-	DedupWindow   time.Duration // 0: five minutes
-	PurgeWait     time.Duration // between two purges of a queue; 0: not known, and not judged
-	InFlightLimit int           // of a queue; 0: out of reach
+	// The broker's configuration, as far as the workloads need to know it.
+	DedupWindow   time.Duration // FIFO deduplication window; 0 means five minutes
+	PurgeWait     time.Duration // minimum time between purges of a queue; 0 means unknown and not checked
+	InFlightLimit int           // in-flight message limit per queue; 0 means too high to reach
 
 	processes atomic.Int64
 }
 
-// NewClient returns a client with a process number of its own. Clients take the routes
-// by turns.
+// NewClient returns a client with a unique process number. Routes are assigned to clients round-robin.
 func (e *Env) NewClient() *Client {
 	routes := []history.Route{history.Sticky, history.Direct}
 	if e.Balancer != nil {
@@ -75,7 +74,7 @@ func (e *Env) client(process int, route history.Route) *Client {
 	}
 }
 
-// Random returns the i-th stream of random numbers of a name, by the seed.
+// Random returns a random number generator that is determined by e.Seed, name and i.
 func (e *Env) Random(name string, i int) *rand.Rand {
 	return rand.New(rand.NewPCG(e.Seed, uint64(crc32.ChecksumIEEE([]byte(name)))<<32+uint64(i)))
 }

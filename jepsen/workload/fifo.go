@@ -8,22 +8,21 @@ import (
 )
 
 const (
-	// keptIDs is how many sends a producer remembers to send them again.
+	// keptIDs is the number of past sends that a producer remembers in order to send duplicates.
 	keptIDs = 40
-	// tries is how often a client asks again what was not answered.
+	// tries limits how often a client retries a request that did not succeed.
 	tries = 20
 )
 
-// FIFO is a load on FIFO queues: that of Standard, but what was not answered is
-// asked again, under the same ReceiveRequestAttemptId or deduplication id. The
-// producers send into groups, and many a message again some time later, with
-// another body, and now and then to another group.
+// FIFO is the Standard load adapted to FIFO queues. A request without a response is retried with the same
+// ReceiveRequestAttemptId or deduplication ID. Producers send to several message groups, and later reuse many
+// deduplication IDs with a different body and occasionally a different group.
 type FIFO struct {
 	Standard
-	Groups int // of each queue
+	Groups int // number of message groups per queue
 }
 
-// Drive loads the queues until ctx ends. Calls under way are not cut short.
+// Drive generates load on the queues until ctx is done. Requests in progress are not canceled.
 func (f FIFO) Drive(ctx context.Context) {
 	f.drive(ctx, habits{
 		produce: func(a *actor, ctx context.Context) { (&fifoProducer{actor: a, groups: f.Groups}).produce(ctx) },
@@ -31,8 +30,8 @@ func (f FIFO) Drive(ctx context.Context) {
 	})
 }
 
-// receiveAttempt receives, and once more as the same attempt when there is no answer:
-// so it gets what it was handed out without hearing of it.
+// receiveAttempt receives messages, retrying with the same ReceiveRequestAttemptId until it succeeds, so that it
+// recovers the messages of a lost response.
 func (a *actor) receiveAttempt(ctx context.Context, q Queue, d demand) []history.Delivery {
 	a.asked++
 	attempt := fmt.Sprintf("%d-%d", a.client.Process, a.asked)
@@ -46,7 +45,7 @@ func (a *actor) receiveAttempt(ctx context.Context, q Queue, d demand) []history
 	return nil
 }
 
-// fifoProducer is a producer with a memory.
+// fifoProducer is a producer that remembers past sends in order to send duplicates.
 type fifoProducer struct {
 	*actor
 	groups int
@@ -74,7 +73,7 @@ func (p *fifoProducer) produce(ctx context.Context) {
 
 func (p *fifoProducer) group() string { return fmt.Sprint("g", p.random.IntN(p.groups)) }
 
-// send sends new messages, and again those that got no answer.
+// send sends count new messages and retries each one that did not succeed.
 func (p *fifoProducer) send(ctx context.Context, count int) {
 	q := p.queue()
 	messages := make([]FIFOMessage, count)
@@ -94,8 +93,8 @@ func (p *fifoProducer) send(ctx context.Context, count int) {
 	}
 }
 
-// keep remembers a send, half of the time, in place of any other: so some are
-// sent again when their windows are over.
+// keep remembers a send. Once the list is full, the send replaces a random entry half of the time, so some entries last
+// long enough to be resent after their deduplication window.
 func (p *fifoProducer) keep(k keptSend) {
 	if len(p.kept) < keptIDs {
 		p.kept = append(p.kept, k)
@@ -106,8 +105,8 @@ func (p *fifoProducer) keep(k keptSend) {
 	}
 }
 
-// repeat sends a message again that was sent before, one time in four to any group:
-// where ids are known by group, it is another message.
+// repeat resends an earlier deduplication ID, one time in four to a random group. If deduplication is scoped to the
+// message group, a different group makes it a new message.
 func (p *fifoProducer) repeat(ctx context.Context) {
 	k := p.kept[p.random.IntN(len(p.kept))]
 	if p.random.IntN(4) == 0 {

@@ -17,13 +17,13 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// function is the HTTP server that event source mappings invoke. It records each invocation, and
-// misbehaves by the seed until relent is called.
+// function is the HTTP server that event source mappings invoke. It records each invocation, and misbehaves according
+// to the seed until relent is called.
 type function struct {
 	env     *Env
 	url     string
 	server  *http.Server
-	partial map[string]bool // by queue: its mapping has ReportBatchItemFailures
+	partial map[string]bool // queues whose mapping has ReportBatchItemFailures
 
 	hostile context.Context
 	relent  context.CancelFunc
@@ -32,17 +32,17 @@ type function struct {
 	random *rand.Rand
 }
 
-// functionResponse is how the function treats one invocation.
+// functionResponse describes how the function responds to one invocation.
 type functionResponse struct {
 	behavior  string
 	delay     time.Duration
-	status    int // 0: it closes the connection
+	status    int // HTTP status code; 0 closes the connection instead
 	header    http.Header
 	body      string
-	processed []string // the IDs of the messages for which this reports success
+	processed []string // IDs of the messages that the response reports as processed
 }
 
-// failedResponses report success for no message.
+// failedResponses are the responses that fail every message in the batch.
 var failedResponses = []functionResponse{
 	{behavior: "fails", status: http.StatusInternalServerError},
 	{behavior: "sets X-Amz-Function-Error", status: http.StatusOK, header: http.Header{"X-Amz-Function-Error": {"Unhandled"}}, body: "{}"},
@@ -65,7 +65,7 @@ func startFunction(env *Env, partial map[string]bool) (*function, error) {
 	f := &function{env: env, url: "http://" + listener.Addr().String(), partial: partial, random: env.Random("function", 0)}
 	f.hostile, f.relent = context.WithCancel(context.Background())
 	f.server = &http.Server{Handler: f, ReadHeaderTimeout: time.Minute}
-	go func() { _ = f.server.Serve(listener) }() // it ends with close
+	go func() { _ = f.server.Serve(listener) }() // Serve returns when close is called
 	return f, nil
 }
 
@@ -88,7 +88,7 @@ func (f *function) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		response = functionResponse{}
 	}
 	o.Outcome, o.Status, o.Names = history.OK, response.status, response.processed
-	f.env.Recorder.Complete(o) // before the broker can act on the response
+	f.env.Recorder.Complete(o) // record before the broker can act on the response
 	if response.status == 0 {
 		panic(http.ErrAbortHandler)
 	}
@@ -97,12 +97,12 @@ func (f *function) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, response.body) // the broker may have hung up
 }
 
-// readEvent returns the source queue and the messages of an event; "" if it is incomplete.
+// readEvent returns the source queue and the messages of a Lambda SQS event. queue is "" if the event is incomplete.
 func readEvent(body io.Reader) (queue string, messages []history.Delivery) {
 	var event struct {
 		Records []struct {
 			types.Message
-			MessageAttributes any // has another shape than in the SQS API
+			MessageAttributes any // Lambda events encode this differently from the SQS API
 			EventSourceARN    string
 		}
 	}
@@ -133,7 +133,7 @@ func (f *function) choose(partial bool, messages []history.Delivery) functionRes
 		return invalidResponses[f.random.IntN(len(invalidResponses))]
 	case n < 55 && partial:
 		return partialResponse(messages, f.random.IntN(len(messages)))
-	case n < 75: // so that faults hit invocations in progress
+	case n < 75: // respond slowly, so that faults hit invocations in progress
 		success.behavior, success.delay = "succeeds slowly", time.Duration(f.random.Int64N(int64(functionTimeout)))
 	}
 	return success

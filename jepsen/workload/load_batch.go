@@ -18,7 +18,7 @@ func newBatchLoad(env *Env) Load {
 	return l
 }
 
-// sendFlawed sends a batch, half of the time with an entry that must be refused.
+// sendFlawed sends a batch. Half of the batches contain an invalid entry that the broker must reject.
 func sendFlawed(ctx context.Context, a *actor) {
 	bodies := a.bodies(2 + a.random.IntN(maxEntries-1))
 	if a.random.IntN(2) == 0 {
@@ -27,8 +27,8 @@ func sendFlawed(ctx context.Context, a *actor) {
 	a.client.SendBatch(ctx, a.queue(), bodies)
 }
 
-// consumeInBatches extends or deletes all that it receives, half of the time together
-// with a handle that is none.
+// consumeInBatches receives messages and extends or deletes them all in one batch. Half of the batches also contain an
+// invalid receipt handle.
 func consumeInBatches(ctx context.Context, a *actor) {
 	q := a.queue()
 	handles := handlesOf(a.client.Receive(ctx, q, maxEntries-1, history.QueueDefault, time.Second).Messages)

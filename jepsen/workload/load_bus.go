@@ -94,5 +94,5 @@ func (l *busLoad) put(ctx context.Context, a *actor) {
 	})
 }
 
-// Remove leaves the bus, because the workload runs only on the harness's own nodes.
+// Remove deletes the queues but not the bus, which is harmless because this workload runs only on the harness's nodes.
 func (l *busLoad) Remove(ctx context.Context) error { return l.queueLoad.Remove(ctx) }

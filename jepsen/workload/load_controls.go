@@ -10,11 +10,12 @@ import (
 )
 
 const (
-	// controlsVersion is the state version that brings queue controls and event source mappings.
+	// controlsVersion is the state version that added queue controls and event source mappings.
 	controlsVersion = 5
-	// maxControlsRate keeps pauses and parks long enough to span faults. Their length depends on the rate.
+	// maxControlsRate caps the request rate. Pauses and parks get shorter as the rate rises, and must last long enough
+	// to span faults.
 	maxControlsRate = 20
-	// parkedGroups is how many groups the controlled FIFO queue has.
+	// parkedGroups is the number of message groups in the controlled FIFO queue.
 	parkedGroups = 4
 )
 
@@ -22,7 +23,7 @@ const (
 type controlsLoad struct {
 	queueLoad
 	fifo     *ownQueue
-	operator *Client // of the admin port
+	operator *Client // client that uses the admin port
 }
 
 func newControlsLoad(env *Env) Load {
@@ -42,7 +43,7 @@ func newControlsLoad(env *Env) Load {
 
 // addPauses adds a client that keeps a queue paused for about a third of the time.
 func (l *queueLoad) addPauses(share float64, q *ownQueue) {
-	paused := false // or may be
+	paused := false // true if the queue is, or may be, paused
 	l.addRole(1, share, func(ctx context.Context, a *actor) {
 		if paused {
 			paused = a.client.setPaused(ctx, q.Queue, false).Outcome != history.OK
@@ -74,7 +75,7 @@ func consumeWithControls(ctx context.Context, a *actor) {
 	case choice >= 5 && rest[0].Group != "":
 		a.client.control(ctx, history.Park, q, rest[0], 0)
 	default:
-		if choice == 2 { // a repeated deferral must not take back another receive
+		if choice == 2 { // defer one message twice: the repeat must not undo another receive
 			rest = append(rest, rest[0])
 		}
 		delay := a.seconds(0, 3)
@@ -101,7 +102,7 @@ func (l *controlsLoad) Run(ctx context.Context, rate float64) {
 	l.queueLoad.Run(ctx, min(rate, maxControlsRate))
 }
 
-// Drain lifts all controls first.
+// Drain resumes the queues and unparks all groups before it drains the queues.
 func (l *controlsLoad) Drain(ctx context.Context) error {
 	if err := l.resumeAll(ctx); err != nil {
 		return err
@@ -113,7 +114,7 @@ func (l *controlsLoad) Drain(ctx context.Context) error {
 	})
 	for i := 0; i < parkedGroups && err == nil; i++ {
 		err = untilResponse(ctx, func() error {
-			if o := c.operate(ctx, history.Unpark, l.fifo.Queue, parkedGroup(i)); o.Status != http.StatusNotFound { // not parked
+			if o := c.operate(ctx, history.Unpark, l.fifo.Queue, parkedGroup(i)); o.Status != http.StatusNotFound { // 404 means that the group is not parked
 				return errorOf(o)
 			}
 			return nil

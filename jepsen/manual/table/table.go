@@ -1,6 +1,5 @@
-// Package table keeps the tables of docs/ equal to what the program knows. A page marks
-// such a table with the line <!-- table: NAME --> above it. Its test is named
-// TestDocs…, so that make docs finds it.
+// Package table keeps the tables in docs/ in sync with the code. A page marks such a table with the line <!-- table:
+// NAME --> above it. The table's test must be named TestDocs… so that `make docs` finds it.
 package table
 
 import (
@@ -13,8 +12,8 @@ import (
 // rewrite is read before any TestMain can clear the environment.
 var rewrite = os.Getenv("HOLDFAST_REWRITE") != ""
 
-// Check compares the named table of a page with rows, of which the first is the header.
-// With HOLDFAST_REWRITE set it writes them into the page instead.
+// Check compares the named table in a page with rows, whose first element is the header. If HOLDFAST_REWRITE is set,
+// Check writes the rows into the page instead.
 func Check(t testing.TB, file, name string, rows [][]string) {
 	t.Helper()
 	before, got, after := find(t, file, name)
@@ -31,8 +30,8 @@ func Check(t testing.TB, file, name string, rows [][]string) {
 	}
 }
 
-// Column returns a column of the named table as the page has it, by the first cell of each
-// row. A test passes it on to [Check] for the explanations that only the page has.
+// Column returns one column of the named table as written in the page, keyed by the first cell of each row. Tests use
+// it to pass [Check] the descriptions that exist only in the page.
 func Column(t testing.TB, file, name string, column int) map[string]string {
 	t.Helper()
 	_, text, _ := find(t, file, name)
@@ -48,7 +47,7 @@ func Column(t testing.TB, file, name string, column int) map[string]string {
 	return byKey
 }
 
-// find cuts a page around the named table.
+// find splits a page into the named table and the text before and after it.
 func find(t testing.TB, file, name string) (before, table, after string) {
 	t.Helper()
 	page, err := os.ReadFile(file)
@@ -63,7 +62,7 @@ func find(t testing.TB, file, name string) (before, table, after string) {
 	return string(page[:at[2]]), string(page[at[2]:at[3]]), string(page[at[3]:])
 }
 
-// Code sets a text as code, unless it is empty.
+// Code formats text as Markdown inline code, unless it is empty.
 func Code(text string) string {
 	if text == "" {
 		return ""
@@ -85,7 +84,7 @@ func format(rows [][]string) string {
 	return text.String()
 }
 
-// only lists the lines of one text that the other lacks.
+// only returns the lines that are in one but not in other, each prefixed with sign.
 func only(sign, one, other string) string {
 	var lines strings.Builder
 	for line := range strings.Lines(one) {
