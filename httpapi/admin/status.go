@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// Status is the answer of GET /status. Names and nesting are what operators'
-// tools rely on; fields may be added, never renamed.
+// Status is the response to GET /status. Operators' tools rely on the field names and nesting, so fields may be added
+// but never renamed.
 type Status struct {
 	Node      string   `json:"node"`
 	ClusterID string   `json:"cluster_id"`
@@ -20,11 +20,11 @@ type Status struct {
 	PID       int      `json:"pid"`
 	UptimeMS  int64    `json:"uptime_ms"`
 	Ready     bool     `json:"ready"`
-	Reasons   []string `json:"reasons"`    // why not ready
-	SendsHeld []string `json:"sends_held"` // why this node holds back sends and what else makes the state larger: disk, memory, bodies
-	NearLimit []string `json:"near_limit"` // what is running out on this node: disk, memory
+	Reasons   []string `json:"reasons"`    // why the node is not ready
+	SendsHeld []string `json:"sends_held"` // why this node throttles sends and other writes that grow the state: disk, memory, bodies
+	NearLimit []string `json:"near_limit"` // resources that are running out on this node: disk, memory
 	Role      string   `json:"role"`       // leader, follower, candidate, nonvoter or removed
-	Leader    string   `json:"leader"`     // name of a node; empty when unknown
+	Leader    string   `json:"leader"`     // node name of the leader; empty if unknown
 	Term      uint64   `json:"term"`
 	Groups    []Group  `json:"groups"`
 	Time      Time     `json:"time"`
@@ -33,34 +33,34 @@ type Status struct {
 	Totals    Totals   `json:"totals"`
 	Memory    Memory   `json:"memory"`
 	Secrets   Secrets  `json:"secrets"`
-	Encrypted bool     `json:"encrypted"` // the data directory
+	Encrypted bool     `json:"encrypted"` // whether the data directory is encrypted
 
-	MemberKeys []MemberKeys `json:"member_keys,omitempty"` // of this node and the members that are up
+	MemberKeys []MemberKeys `json:"member_keys,omitempty"` // master keys held by this node and by the members that are up
 
-	// Dropped counts messages and deliveries by loss.Cause, leaving out causes without any.
+	// Dropped counts dropped messages and deliveries by loss.Cause. Causes with a zero count are omitted.
 	Dropped map[string]uint64 `json:"dropped,omitempty"`
 
 	Certificates []Certificate `json:"certificates"`
-	Backup       *Backup       `json:"backup,omitempty"` // only with a schedule
-	Audit        *audit.Status `json:"audit,omitempty"`  // only with an audit log
+	Backup       *Backup       `json:"backup,omitempty"` // set only if backups are scheduled
+	Audit        *audit.Status `json:"audit,omitempty"`  // set only if the audit log is enabled
 
-	ConsoleURL string `json:"console_url,omitempty"` // only with the setting
+	ConsoleURL string `json:"console_url,omitempty"` // set only if a console URL is configured
 
-	ResourceErrors []string `json:"resource_errors,omitempty"` // what could not be applied of --resources
+	ResourceErrors []string `json:"resource_errors,omitempty"` // errors from applying the --resources file
 
 	LastUnsentSMSMS int64 `json:"last_unsent_sms_ms,omitempty"` // when this node last accepted a publish to a phone number
 }
 
-// Certificate is one that connections to this node depend on.
+// Certificate describes a TLS certificate that connections to this node depend on.
 type Certificate struct {
-	Name     string           `json:"name"` // peer; peer-ca, of the authority that signed it; api
+	Name     string           `json:"name"` // peer, peer-ca (the CA that signed the peer certificate) or api
 	NotAfter time.Time        `json:"not_after"`
 	State    CertificateState `json:"state,omitempty"`
-	// AcceptedUntil is set while members still accept one that has expired.
+	// AcceptedUntil is set while other members still accept this certificate although it has expired.
 	AcceptedUntil time.Time `json:"accepted_until,omitzero"`
 }
 
-// CertificateState is how near a certificate is to its end, by its node's clock.
+// CertificateState indicates how close a certificate is to expiry, according to its node's clock.
 type CertificateState string
 
 // The states of a certificate.
@@ -70,15 +70,14 @@ const (
 	CertificateExpired  CertificateState = "expired"
 )
 
-// Format is the version of the state: the one in force, and those that this
-// program knows.
+// Format holds the state format version in use and the range of versions that this binary supports.
 type Format struct {
 	Current uint32 `json:"current"`
 	Min     uint32 `json:"min"`
 	Max     uint32 `json:"max"`
 }
 
-// Group is a raft group as this node sees it. Commit to Snapshot are indexes.
+// Group is a Raft group as this node sees it. The fields from Commit to Snapshot are log indexes.
 type Group struct {
 	Group        int      `json:"group"`
 	Role         string   `json:"role"`
@@ -87,13 +86,13 @@ type Group struct {
 	Commit       uint64   `json:"commit"`
 	Applied      uint64   `json:"applied"`
 	Last         uint64   `json:"last"`
-	First        uint64   `json:"first"` // the oldest entry on disk
+	First        uint64   `json:"first"` // index of the oldest entry on disk
 	Snapshot     uint64   `json:"snapshot"`
 	LogBytes     int64    `json:"log_bytes"`
-	PendingBytes int64    `json:"pending_bytes"` // bodies that are in no snapshot yet
+	PendingBytes int64    `json:"pending_bytes"` // size of the message bodies not yet in a snapshot
 	ParkedPolls  int      `json:"parked_polls"`
 	Sessions     int      `json:"sessions"`
-	Digests      []Digest `json:"digests"` // ascending; at multiples of 4,096 entries
+	Digests      []Digest `json:"digests"` // state digests taken every 4,096 entries, in ascending order
 }
 
 // Digest is the running digest of the state at an index. Two nodes that differ
@@ -103,53 +102,52 @@ type Digest struct {
 	XXH64 string `json:"xxh64"` // 16 hex digits
 }
 
-// Time is the cluster's clock beside this machine's.
+// Time compares cluster time with this machine's wall clock.
 type Time struct {
-	ClusterMS    int64 `json:"cluster_ms"`     // since the Unix epoch
-	WallOffsetMS int64 `json:"wall_offset_ms"` // this machine's clock less cluster time
-	RatePPM      int64 `json:"rate_ppm"`       // by which cluster time runs fast
+	ClusterMS    int64 `json:"cluster_ms"`     // cluster time in Unix milliseconds
+	WallOffsetMS int64 `json:"wall_offset_ms"` // this machine's wall clock minus cluster time
+	RatePPM      int64 `json:"rate_ppm"`       // how much faster cluster time runs than real time, in parts per million
 }
 
-// Member is a node of the cluster. Index and lag are as of its last answer; the lag of
-// one that is not up grows.
+// Member is a node of the cluster. Its applied index and lag date from its last response to this node, except that the
+// lag keeps growing while the member is down.
 type Member struct {
 	Name          string `json:"name"`
-	ID            string `json:"id"` // its raft id
+	ID            string `json:"id"` // Raft server ID
 	Peer          string `json:"peer"`
 	Suffrage      string `json:"suffrage"` // voter or nonvoter
 	Up            bool   `json:"up"`
-	Reason        string `json:"reason"` // why it is not up, and what to do, if this node knows
+	Reason        string `json:"reason"` // why the member is down and how to fix it, if known
 	Applied       uint64 `json:"applied"`
-	LagEntries    uint64 `json:"lag_entries"`         // applied here when it was asked, and not there
-	BehindMS      int64  `json:"behind_ms,omitempty"` // for how long it has been up and lacked an entry that is applied here
-	LastContactMS int64  `json:"last_contact_ms"`     // age of its last answer; 0: this node, or there was none
+	LagEntries    uint64 `json:"lag_entries"`         // entries that this node had applied and the member had not, when last polled
+	BehindMS      int64  `json:"behind_ms,omitempty"` // how long the member, while up, has lacked an entry that this node has applied
+	LastContactMS int64  `json:"last_contact_ms"`     // age of the member's last response; 0 for this node or if it never responded
 	ClockOffsetMS int64  `json:"clock_offset_ms"`
 	Version       string `json:"version"`
-	ConsoleURL    string `json:"console_url,omitempty"` // of another member, if that can be told
-	Encrypted     bool   `json:"encrypted"`             // its data directory; false if it has never answered
+	ConsoleURL    string `json:"console_url,omitempty"` // set for other members whose console URL can be determined
+	Encrypted     bool   `json:"encrypted"`             // whether the member's data directory is encrypted; false if it never responded
 }
 
 // HasResponded reports whether the member has ever responded to this node. If not, Encrypted is unknown.
 func (m Member) HasResponded() bool { return m.Up || m.LastContactMS > 0 }
 
-// Disk is the file system under the data folder and the raft log on it.
+// Disk describes the file system that holds the data directory, and the Raft log stored there.
 type Disk struct {
 	FreeBytes    int64  `json:"free_bytes"`
 	ReserveBytes int64  `json:"reserve_bytes"`
 	State        string `json:"state"` // ok, low or failed
 	FsyncP50US   int64  `json:"fsync_p50_us"`
 	FsyncP99US   int64  `json:"fsync_p99_us"`
-	Segments     int    `json:"segments"` // of bodies
+	Segments     int    `json:"segments"` // number of message body segment files
 	SegmentBytes int64  `json:"segment_bytes"`
-	// SnapshotPauseUS is the longest for which a snapshot kept commands waiting
-	// since the start.
+	// SnapshotPauseUS is the longest time that a snapshot has blocked commands since the node started.
 	SnapshotPauseUS int64 `json:"snapshot_pause_us"`
-	// DamagedFiles counts the snapshot files and segments that are not repaired yet. Damage describes one.
+	// DamagedFiles counts the snapshot files and segments that await repair. Damage describes one of them.
 	DamagedFiles int    `json:"damaged_files,omitempty"`
 	Damage       string `json:"damage,omitempty"`
 }
 
-// Totals counts what the state holds.
+// Totals counts the resources and messages in the replicated state.
 type Totals struct {
 	Queues          int    `json:"queues"`
 	Topics          int    `json:"topics"`
@@ -157,21 +155,21 @@ type Totals struct {
 	Visible         int    `json:"visible"`
 	InFlight        int    `json:"in_flight"`
 	Delayed         int    `json:"delayed"`
-	JobsWaiting     int    `json:"jobs_waiting"`       // in any state
-	JobsOldestDueMS int64  `json:"jobs_oldest_due_ms"` // for how long it has been due
-	Damaged         int    `json:"damaged"`            // queues that a panic closed
-	DamagedTopics   int    `json:"damaged_topics"`     // likewise
-	Lost            uint64 `json:"lost"`               // messages and deliveries: the part of Status.Dropped that is a loss
+	JobsWaiting     int    `json:"jobs_waiting"`       // pending deliveries in any state
+	JobsOldestDueMS int64  `json:"jobs_oldest_due_ms"` // how long the oldest due delivery has been due
+	Damaged         int    `json:"damaged"`            // queues closed after a panic
+	DamagedTopics   int    `json:"damaged_topics"`     // topics closed after a panic
+	Lost            uint64 `json:"lost"`               // messages and deliveries in Status.Dropped that count as data loss
 }
 
-// Memory is what the process uses.
+// Memory describes the memory usage of the process.
 type Memory struct {
-	RSSBytes   int64 `json:"rss_bytes"`   // 0 if it is not known, as on macOS
-	HeapBytes  int64 `json:"heap_bytes"`  // that the last garbage collection left
-	LimitBytes int64 `json:"limit_bytes"` // of the heap: above it sends are held
+	RSSBytes   int64 `json:"rss_bytes"`   // 0 if unknown, as on macOS
+	HeapBytes  int64 `json:"heap_bytes"`  // heap size after the last garbage collection
+	LimitBytes int64 `json:"limit_bytes"` // heap size above which sends are throttled
 }
 
-// newStatus gives s its names on the wire. Lists are never null.
+// newStatus converts s to its JSON representation. Lists are never null.
 func newStatus(s cluster.Status) Status {
 	return Status{
 		Node:       s.Node,

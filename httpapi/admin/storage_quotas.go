@@ -12,12 +12,12 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// stateViewer is optional for a Node, so that existing implementations of that interface still compile.
+// stateViewer is an optional extension of Node. It is separate so that existing implementations of Node still compile.
 type stateViewer interface{ View(func(raftfsm.View)) }
 
 var _ stateViewer = (*cluster.Node)(nil)
 
-// storedMessages is what an account has stored against its storage quota.
+// storedMessages returns the number of messages that count against an account's storage quota.
 func storedMessages(node Node, account string) (messages int) {
 	if viewer, ok := node.(stateViewer); ok {
 		viewer.View(func(v raftfsm.View) { messages = v.StoredMessages(account) })
@@ -38,10 +38,10 @@ func limitedStorage(node Node) map[string]trouble.Storage {
 	return all
 }
 
-// QueueQuotas are the storage quotas that apply to a queue. A quota of 0 is none.
+// QueueQuotas are the storage quotas that apply to a queue. A quota of 0 means unlimited.
 type QueueQuotas struct {
 	MaxMessages        int `json:"max_messages,omitempty"`
-	AccountMessages    int `json:"account_messages,omitempty"` // only with an account quota
+	AccountMessages    int `json:"account_messages,omitempty"` // messages stored by the account; set only if it has a quota
 	AccountMaxMessages int `json:"account_max_messages,omitempty"`
 }
 

@@ -12,21 +12,21 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// Trace is the answer of GET /messages/{id}/trace.
+// Trace is the response to GET /messages/{id}/trace.
 type Trace struct {
 	MessageID string `json:"message_id"`
-	// FirstIndex and LastIndex are the entries of the log that were read. Before
-	// ExactIndex only the send can be seen.
+	// FirstIndex and LastIndex delimit the log entries that were read. Entries before ExactIndex cannot be replayed, so
+	// only the message's send is visible there.
 	FirstIndex uint64   `json:"first_index"`
 	ExactIndex uint64   `json:"exact_index"`
 	LastIndex  uint64   `json:"last_index"`
 	Steps      []Step   `json:"steps"`
-	Now        *Message `json:"now"` // where the message is, without its content; null when it is nowhere
-	// Copies stands for Now when MessageID is that of a publish: its copies that are in queues.
+	Now        *Message `json:"now"` // the message's current location, without its content; null if it is in no queue
+	// Copies replaces Now when MessageID identifies a publish. It lists the copies that are currently in queues.
 	Copies []Message `json:"copies,omitempty"`
 }
 
-// NewTrace gives t its names on the wire.
+// NewTrace converts t to its JSON representation.
 func NewTrace(t raftfsm.Trace) Trace {
 	trace := Trace{
 		MessageID:  uuidText(t.MessageID),
@@ -71,8 +71,8 @@ func (s *server) getTrace(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// traceFor leaves out what happened in queues and topics that the caller may not list, and in an
-// earlier account with the ID of the caller's.
+// traceFor filters a trace for the caller. It omits events in queues and topics that the caller may not list, and
+// events in a deleted account that had the same ID as the caller's account.
 func (s *server) traceFor(r *http.Request, whole raftfsm.Trace) raftfsm.Trace {
 	c, part := callerOf(r), whole
 	if c.user == nil {
@@ -104,9 +104,8 @@ func stepFor(c caller, step raftfsm.Step) raftfsm.Step {
 	return step
 }
 
-// getTail streams what happens to the messages of a queue from now on, one JSON
-// object a line, until the client or the node goes. The status line is sent at
-// once: whoever has it misses nothing from then on.
+// getTail streams the message events of a queue, one JSON object per line, until the client disconnects or the node
+// stops. The status line is flushed immediately, and a client that has received it misses no later event.
 func (s *server) getTail(w http.ResponseWriter, r *http.Request) {
 	key := pathKey(r)
 	if _, ok := s.Node.Queue(key); !ok {
@@ -126,11 +125,11 @@ func (s *server) getTail(w http.ResponseWriter, r *http.Request) {
 	encoder.SetEscapeHTML(false)
 	for {
 		if err := stream.Flush(); err != nil {
-			return // the client left
+			return // the client disconnected
 		}
 		event, err := tail.Next(r.Context())
 		if err != nil {
-			return // as did the client, or the node ends
+			return // the client disconnected or the node is stopping
 		}
 		step := newStep(stepFor(callerOf(r), event.Step))
 		step.Dropped = event.Dropped

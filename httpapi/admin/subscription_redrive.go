@@ -17,43 +17,42 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// MaxRedriveRate is the highest rate that can be asked of a subscription's redrive.
+// MaxRedriveRate is the highest rate, in messages per second, that a subscription redrive accepts.
 const MaxRedriveRate = 10_000
 
-// SubscriptionRedrive is the body of POST /subscriptions/{arn}/redrive, which may be
-// left out.
+// SubscriptionRedrive is the optional request body of POST /subscriptions/{arn}/redrive.
 type SubscriptionRedrive struct {
-	Rate int `json:"rate,omitempty"` // messages a second; 0: no limit
-	// Former is the ARN of a former subscription of the topic, whose dead letters are taken instead.
+	Rate int `json:"rate,omitempty"` // messages per second; 0 means unlimited
+	// Former, if set, is the ARN of a removed subscription of the topic whose dead letters are redriven instead.
 	Former string `json:"former,omitempty"`
 }
 
-// Committed is the answer to the start and to the cancellation of a redrive.
+// Committed is the response to starting or canceling a redrive.
 type Committed struct {
-	Index uint64 `json:"index"` // of the log entry
+	Index uint64 `json:"index"` // index of the committed log entry
 }
 
-// RedriveProgress is the answer of GET /subscriptions/{arn}/redrive: the latest
-// redrive of the subscription's dead letters.
+// RedriveProgress is the response to GET /subscriptions/{arn}/redrive. It describes the latest redrive of the
+// subscription's dead letters.
 type RedriveProgress struct {
-	// Applied is how far the node has read the log. Below the index of a start, the
-	// answer may be about an earlier redrive.
+	// Applied is the node's applied log index. If it is below the index returned when a redrive was started, the
+	// response may describe an earlier redrive.
 	Applied   uint64 `json:"applied"`
-	StartedMS int64  `json:"started_ms"` // 0: there was none
+	StartedMS int64  `json:"started_ms"` // 0 if no redrive was ever started
 	Running   bool   `json:"running"`
-	Paused    bool   `json:"paused"` // it runs, and waits for its subscription to be resumed
+	Paused    bool   `json:"paused"` // the redrive is running but waits for its subscription to be resumed
 	Cancelled bool   `json:"cancelled"`
 	Rate      int    `json:"rate"`
 	Moved     uint64 `json:"moved"`
-	Skipped   uint64 `json:"skipped"` // its dead letters that had to stay, as while a consumer has them
-	Foreign   uint64 `json:"foreign"` // messages of other subscriptions, or of none
+	Skipped   uint64 `json:"skipped"` // dead letters that could not be moved, for example because they were in flight
+	Foreign   uint64 `json:"foreign"` // messages that belong to another subscription, or to none
 	Failure   string `json:"failure,omitempty"`
 }
 
 func (s *server) getSubscriptionRedrive(w http.ResponseWriter, _ *http.Request, key sns.SubscriptionKey) {
 	var p RedriveProgress
 	if groups := s.Node.Status().Groups; len(groups) > 0 {
-		p.Applied = groups[0].Applied // first, so that what follows is at least as new
+		p.Applied = groups[0].Applied // read first, so that the progress below is at least as recent
 	}
 	d, ok := s.Node.Deliveries(key)
 	if !ok {
@@ -83,7 +82,7 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 	}
 	start := sns.StartRedrive{Subscription: key, Rate: wanted.Rate}
 	if wanted.Former != "" {
-		if !callerOf(r).isOperator() { // nothing shows that the id was of this topic, or the queue is the caller's to read
+		if !callerOf(r).isOperator() { // no proof that the ID belonged to this topic or that the caller may read the queue
 			requestOf(r).refuse(refusef(http.StatusForbidden, "a redrive from a former subscription requires the root key or a token with scope admin"))
 			return
 		}
@@ -105,19 +104,19 @@ func (s *server) postSubscriptionRedrive(w http.ResponseWriter, r *http.Request,
 	}
 }
 
-// targetRedriveVersion is the state version of sns.StartTargetRedrive.
+// targetRedriveVersion is the state version that introduced sns.StartTargetRedrive.
 const targetRedriveVersion = 6
 
-// permitSubscriptionRedrive returns the command that starts a redrive. Unlike the endpoint of a
-// subscription, the destination of a target can change, so a user needs what a queue's redrive to
-// a destination of its choice needs.
+// permitSubscriptionRedrive authorizes a redrive and returns the command that starts it. Unlike the endpoint of a
+// subscription, the destination of a rule or schedule target can change, so a user needs the same permissions as for
+// redriving a queue to a custom destination.
 func (s *server) permitSubscriptionRedrive(r *http.Request, start sns.StartRedrive) (raftfsm.Command, error) {
 	c := callerOf(r)
 	if c.isOperator() || !isInternal(start.Subscription.Topic) {
 		return start, nil
 	}
 	t := s.findTarget(start.Subscription)
-	if t.DeadLetterARN != "" { // otherwise the command fails
+	if t.DeadLetterARN != "" { // without a dead-letter queue the command fails anyway
 		if err := s.permitUser(r, c, destinationOf(t.DeadLetterARN), adminapi.ActionAdmin, actionReceive); err != nil {
 			return nil, err
 		}
@@ -133,12 +132,12 @@ func (s *server) permitSubscriptionRedrive(r *http.Request, start sns.StartRedri
 
 var sendActions = map[target.Kind]string{target.Queue: "sqs:SendMessage", target.Topic: "sns:Publish", target.Bus: "events:PutEvents"}
 
-// permitDestination requires that a user administers the destination of a target, and that the user's own
-// policies do not deny sending to it. The destination's policy applies to each delivery instead, whose
-// sender is the rule or schedule.
+// permitDestination checks that the user may administer a target's destination, and that the user's own policies do not
+// deny sending to it. The destination's resource policy is not checked for sending here: it applies to each delivery,
+// whose sender is the rule or schedule.
 func (s *server) permitDestination(r *http.Request, c caller, arn string) error {
 	kind := target.ParseDestination(arn).Kind
-	if kind == target.Function { // which is no resource of this port
+	if kind == target.Function { // functions are not resources of the admin port
 		settings := s.Node.Settings()
 		for _, function := range awsapi.FunctionARNs(&settings, c.user.Account, arn) {
 			if err := s.rejectDenied(r, c, "lambda:InvokeFunction", &policy.Resource{ARN: function, Account: c.user.Account}); err != nil {

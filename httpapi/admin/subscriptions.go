@@ -24,31 +24,31 @@ type Subscription struct {
 	Pending  bool   `json:"pending"`
 
 	PendingReason string  `json:"pending_reason,omitempty"`
-	Token         string  `json:"token,omitempty"` // confirms a pending one
+	Token         string  `json:"token,omitempty"` // confirmation token of a pending subscription
 	Paused        bool    `json:"paused,omitempty"`
 	Silent        bool    `json:"silent,omitempty"` // the EndingPoint of its ReplayPolicy has passed
 	Jobs          int     `json:"jobs,omitempty"`
-	Failures      uint32  `json:"failures,omitempty"` // retryable ones since the last success
+	Failures      uint32  `json:"failures,omitempty"` // retryable failures since the last success
 	LastFailure   Failure `json:"last_failure,omitzero"`
 
 	SubscriptionSettings
 }
 
-// Failure is an attempt that failed.
+// Failure describes a failed delivery attempt.
 type Failure struct {
-	AtMS   int64  `json:"at_ms"`  // since the Unix epoch
-	Status uint16 `json:"status"` // of HTTP or SMTP; 0: there was no answer
-	Detail string `json:"detail"` // the error, or the beginning of the answer
+	AtMS   int64  `json:"at_ms"`  // Unix milliseconds
+	Status uint16 `json:"status"` // HTTP or SMTP status code; 0 if there was no response
+	Detail string `json:"detail"` // the error, or the beginning of the response
 }
 
-// Paused is the answer to a pause or a resume.
+// Paused is the response to pausing or resuming a subscription.
 type Paused struct {
 	Paused bool `json:"paused"`
 }
 
 func (s *server) newSubscription(show *redactor, settings *raftfsm.Settings, listed sns.ListedSubscription) Subscription {
 	key := sns.SubscriptionKey{Topic: listed.Topic, ID: listed.Subscription}
-	d, found := s.Node.Deliveries(key) // it may have gone since it was listed
+	d, found := s.Node.Deliveries(key) // the subscription may have been deleted since it was listed
 	sub := Subscription{
 		ARN: show.arn(key), Protocol: listed.Protocol.String(),
 		Endpoint: sns.MaskedEndpoint(listed.Protocol, listed.Endpoint), Owner: listed.Owner, Pending: listed.Pending,
@@ -61,7 +61,7 @@ func (s *server) newSubscription(show *redactor, settings *raftfsm.Settings, lis
 	return sub
 }
 
-// pendingReason says what a subscription that is not confirmed waits for.
+// pendingReason explains why a subscription is still unconfirmed.
 func pendingReason(settings *raftfsm.Settings, p sns.Protocol, d *sns.Deliveries) string {
 	switch noRelay := (p == sns.Email || p == sns.EmailJSON) && settings.Delivery.SMTP == ""; {
 	case noRelay && d.Jobs > 0:
@@ -93,7 +93,7 @@ func IsSubscriptionARN(text string) bool {
 	return ok && arn.Service == "sns" && isID
 }
 
-// keyOf reads the ARN of a subscription, or of a topic, which leaves the ID zero.
+// keyOf parses a subscription ARN or a topic ARN. For a topic, the ID of the returned key is zero.
 func (s *server) keyOf(text string) (sns.SubscriptionKey, error) {
 	arn, ok := arns.Parse(text)
 	name, suffix, hasID := strings.Cut(arn.Resource, ":")
@@ -109,8 +109,8 @@ func (s *server) keyOf(text string) (sns.SubscriptionKey, error) {
 
 type subscriptionHandler func(http.ResponseWriter, *http.Request, sns.SubscriptionKey)
 
-// ofSubscription serves a route below /subscriptions/{arn}. It takes a node that is
-// ready, since another may not know the region.
+// ofSubscription wraps the handler of a route below /subscriptions/{arn}. It requires the node to be ready, because
+// otherwise the node may not know the region, which is needed to check the ARN.
 func (s *server) ofSubscription(handle subscriptionHandler) http.HandlerFunc {
 	return s.whenReady(func(w http.ResponseWriter, r *http.Request) {
 		arn := r.PathValue("arn")
@@ -127,7 +127,7 @@ func (s *server) ofSubscription(handle subscriptionHandler) http.HandlerFunc {
 	})
 }
 
-// setPaused stops the attempts of a subscription, or lets them go on.
+// setPaused returns a handler that pauses or resumes the deliveries of a subscription.
 func (s *server) setPaused(paused bool) subscriptionHandler {
 	return func(w http.ResponseWriter, r *http.Request, key sns.SubscriptionKey) {
 		if _, index, ok := s.do(w, r, sns.PauseSubscription{Subscription: key, Paused: paused}); ok {
@@ -137,7 +137,7 @@ func (s *server) setPaused(paused bool) subscriptionHandler {
 	}
 }
 
-// Resumed is the answer of POST /subscriptions/resume.
+// Resumed is the response to POST /subscriptions/resume.
 type Resumed struct {
 	Subscriptions int `json:"subscriptions"` // includes event source mappings
 }

@@ -10,14 +10,14 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// The target of a rule or schedule is a subscription of an internal topic, so the routes of
-// subscriptions serve it too. They authorize the caller on the rule or schedule.
+// The target of a rule or schedule is stored as a subscription to an internal topic, so the subscription routes also
+// serve targets. For a target, they authorize the caller against its rule or schedule.
 
 func isInternal(topic sns.TopicKey) bool {
 	return trouble.SubjectOfTopic(topic).Type != trouble.TopicSubject
 }
 
-// findTarget returns zero if there is no such target.
+// findTarget returns the target stored under key, or the zero Target if there is none.
 func (s *server) findTarget(key sns.SubscriptionKey) (t target.Target) {
 	if viewer, ok := s.Node.(stateViewer); ok {
 		viewer.View(func(v raftfsm.View) { t, _ = v.Topics().FindTarget(key) })
@@ -28,7 +28,7 @@ func (s *server) findTarget(key sns.SubscriptionKey) (t target.Target) {
 // sourceOf returns the ARN of a target's rule or schedule, or "" if there is no such target.
 func (s *server) sourceOf(key sns.SubscriptionKey) string { return s.findTarget(key).SourceARN }
 
-// ownerOf is arnTarget, except that it takes a target for its rule or schedule.
+// ownerOf is like arnTarget, but resolves the ARN of a target to the rule or schedule that owns the target.
 func (s *server) ownerOf(arn string) adminapi.Target {
 	if key, err := s.keyOf(arn); err == nil && isInternal(key.Topic) {
 		if source := s.sourceOf(key); source != "" {
@@ -38,7 +38,8 @@ func (s *server) ownerOf(arn string) adminapi.Target {
 	return arnTarget(arn)
 }
 
-// completeTargetJob adds what is particular to a target, and reports whether the caller may see the job.
+// completeTargetJob fills in the target-specific fields of a pending delivery and reports whether the caller may see
+// it.
 func (s *server) completeTargetJob(r *http.Request, job *Job, listed *sns.ListedJob) bool {
 	job.Source = s.sourceOf(listed.Subscription)
 	source := trouble.SubjectOfSource(job.Source)

@@ -17,25 +17,25 @@ import (
 // TicketLife is how long a sign-in to the console lasts.
 const TicketLife = 12 * time.Hour
 
-// claim is what a ticket says. It is signed with the secret of the key that it names, which every
-// node can open: any node takes the ticket, nothing is stored, and the root key needs no leader.
+// claim is the payload of a console session ticket. It is signed with the secret of the access key that it names, which
+// every node can decrypt. So any node accepts the ticket, nothing is stored, and root key sessions need no leader.
 type claim struct {
 	KeyID     string   `json:"key,omitempty"`
 	TokenHash []byte   `json:"token,omitempty"`
 	Expires   sqs.Time `json:"expires"`
 }
 
-// credential is a key or token that holds, with the secret that proves it.
+// credential is a valid access key or token, with the secret that signs its session tickets.
 type credential struct {
 	caller caller
 	secret string
-	doubt  error // no leader has confirmed the token
+	doubt  error // set if the token could not be confirmed with a leader
 }
 
 var errTicket = refusef(http.StatusUnauthorized, "your session has expired: sign in again")
 
-// credentialOf finds what a claim names. Of a token the state has only the hash, which
-// whoever has a backup knows, so the root key vouches for it.
+// credentialOf looks up the key or token that a claim names. The state holds only a token's hash, which anyone with a
+// backup knows, so tickets for tokens are signed with the root key's secret.
 func (s *server) credentialOf(ctx context.Context, c claim) (credential, error) {
 	if len(c.TokenHash) != sha256.Size {
 		return s.keyCredential(ctx, c.KeyID)
@@ -63,7 +63,7 @@ func (c caller) claim() claim {
 func (s *server) newTicket(holder credential) string {
 	c := holder.caller.claim()
 	c.Expires = s.Node.Now().Add(TicketLife)
-	encoded, _ := json.Marshal(c) // strings and numbers
+	encoded, _ := json.Marshal(c) // a claim always marshals
 	text := base64.RawURLEncoding.EncodeToString(encoded)
 	return text + "." + s.signClaim(text, holder.secret)
 }
@@ -85,7 +85,7 @@ func (s *server) readTicket(ctx context.Context, ticket string) (credential, err
 func (s *server) signClaim(text, secret string) string {
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write([]byte("holdfast console ticket\n"))
-	// A key of the state ties the ticket to this cluster, and keeps its holder from trying guesses at the secret on it.
+	// Mixing in a cluster key binds the ticket to this cluster and prevents offline guessing of the secret.
 	if keys := s.Node.Settings().HandleKeys; len(keys) > 0 {
 		mac.Write(keys[0].Key[:])
 	}

@@ -11,25 +11,25 @@ import (
 	"holdfast.internal/iam"
 )
 
-// The text of a token is hft_ID_SECRET: whoever finds one knows which to remove.
+// A token has the form hft_ID_SECRET, so anyone who finds a leaked token knows which ID to revoke.
 const (
 	tokenPrefix   = "hft_"
 	tokenIDLength = 10
 )
 
-// Token is an element of GET /tokens, and the answer of POST /tokens. Times are since the Unix epoch.
+// Token is an element of GET /tokens and the response to POST /tokens. Times are in Unix milliseconds.
 type Token struct {
 	ID        string `json:"id"`
 	Scope     string `json:"scope"`
 	CreatedMS int64  `json:"created_ms"`
-	ExpiresMS int64  `json:"expires_ms"`      // 0: never
-	Text      string `json:"token,omitempty"` // when it is made, and never again
+	ExpiresMS int64  `json:"expires_ms"`      // 0 if the token never expires
+	Text      string `json:"token,omitempty"` // returned only when the token is created
 }
 
 // NewToken is the body of POST /tokens.
 type NewToken struct {
 	Scope string `json:"scope"`
-	TTLMS int64  `json:"ttl_ms,omitempty"` // 0: for ever
+	TTLMS int64  `json:"ttl_ms,omitempty"` // 0 means that the token never expires
 }
 
 func getTokens(_ *http.Request, state *iam.State) (any, error) {
@@ -57,7 +57,7 @@ func (s *server) postToken(r *http.Request, _ *iam.State) (any, error) {
 	return t, err
 }
 
-// TokenID is the id in the text of a token. Any other text is returned as it is.
+// TokenID extracts the ID from a token string. Text that is not a token is returned unchanged.
 func TokenID(text string) string {
 	rest, isToken := strings.CutPrefix(text, tokenPrefix)
 	if !isToken {

@@ -8,20 +8,20 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TopicDetails is the answer of GET /topics/{account}/{name}.
+// TopicDetails is the response to GET /topics/{account}/{name}.
 type TopicDetails struct {
 	Topic
 	ARN        string            `json:"arn"`
-	Attributes map[string]string `json:"attributes"` // those that were set
+	Attributes map[string]string `json:"attributes"` // only the attributes that were set
 	Tags       map[string]string `json:"tags"`
 }
 
-// SubscriptionSettings is the part of a Subscription that says what it gets, and how.
+// SubscriptionSettings is the part of a Subscription that controls which messages it receives and how.
 type SubscriptionSettings struct {
 	Raw             bool   `json:"raw,omitempty"`
 	FilterPolicy    string `json:"filter_policy,omitempty"`
-	FilterScope     string `json:"filter_scope,omitempty"`      // with a policy: MessageAttributes or MessageBody
-	DeadLetterQueue string `json:"dead_letter_queue,omitempty"` // its ARN
+	FilterScope     string `json:"filter_scope,omitempty"`      // MessageAttributes or MessageBody; set only with a filter policy
+	DeadLetterQueue string `json:"dead_letter_queue,omitempty"` // ARN of the dead-letter queue
 }
 
 func (s *server) getTopic(w http.ResponseWriter, r *http.Request) {
@@ -60,7 +60,7 @@ func (s *server) subscriptionSettings(key sns.SubscriptionKey) SubscriptionSetti
 	return settings
 }
 
-// askTopics gives an empty answer about what is damaged, or has gone since it was found.
+// askTopics runs an SNS read. It returns the zero result if the resource is damaged or has been deleted.
 func askTopics[R sns.Result](node Node, q sns.Read) R {
 	result, _ := node.AskTopics(q)
 	response, _ := result.(R)

@@ -10,16 +10,15 @@ import (
 	"holdfast.internal/sns"
 )
 
-// topicMetric is a number of each topic, named as CloudWatch names it (AWS/SNS
-// namespace), where it has it.
+// topicMetric is a per-topic metric. It is named after the CloudWatch metric (AWS/SNS namespace) if one exists.
 type topicMetric struct {
 	name, help string
-	protocol   string // of the deliveries that are counted; empty: all
+	protocol   string // protocol of the counted deliveries; empty for all protocols
 	kind       prometheus.ValueType
 	of         func(t *sns.TopicCensus) uint64
 }
 
-// All series of a name must have the same help, those of jobMetrics too.
+// Prometheus requires all series with the same name, including those in jobMetrics, to share one help text.
 const (
 	helpDelivered     = "Notifications delivered to subscribers."
 	helpFailed        = "Notifications that failed permanently."
@@ -46,11 +45,11 @@ var topicMetrics = []topicMetric{
 	{"waiting_publishes", "Published messages whose fan-out to subscriptions is not complete.", "", prometheus.GaugeValue, func(t *sns.TopicCensus) uint64 { return uint64(t.Waiting) }},
 }
 
-// topicDescriptions are the descriptions of topicMetrics, and of the sizes.
+// topicDescriptions holds the Prometheus descriptors of the per-topic metrics.
 type topicDescriptions struct {
 	metrics []*prometheus.Desc
 	sizes   *prometheus.Desc
-	archive []*prometheus.Desc // of archiveMetrics
+	archive []*prometheus.Desc // descriptors of archiveMetrics
 }
 
 func newTopicDescriptions(fixed prometheus.Labels) (d topicDescriptions) {
@@ -91,7 +90,7 @@ func collectTopics(out chan<- prometheus.Metric, topics []sns.TopicCensus, leads
 	}
 }
 
-// capTopics keeps the limit busiest topics and adds up the others.
+// capTopics keeps up to limit of the busiest topics and sums the rest into one extra entry.
 func capTopics(topics []sns.TopicCensus, limit int) []sns.TopicCensus {
 	if len(topics) <= limit {
 		return topics

@@ -9,33 +9,33 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// Topic is an element of GET /topics. Counters run since the topic was made.
+// Topic is an element of GET /topics. Counters are cumulative since the topic was created.
 type Topic struct {
 	Account   string `json:"account"`
 	Name      string `json:"name"`
-	CreatedMS int64  `json:"created_ms"` // since the Unix epoch
-	Confirmed int    `json:"confirmed"`  // subscriptions
-	Pending   int    `json:"pending"`    // subscriptions that wait for their confirmation
-	Waiting   int    `json:"waiting"`    // publishes that are not at all subscriptions yet
+	CreatedMS int64  `json:"created_ms"` // Unix milliseconds
+	Confirmed int    `json:"confirmed"`  // confirmed subscriptions
+	Pending   int    `json:"pending"`    // subscriptions pending confirmation
+	Waiting   int    `json:"waiting"`    // publishes whose fan-out is not complete
 	Published uint64 `json:"published"`
 	Delivered uint64 `json:"delivered"` // copies that reached their queue or endpoint
-	Filtered  uint64 `json:"filtered"`  // copies that a filter policy kept back
-	Failed    uint64 `json:"failed"`    // copies that were given up
-	Redriven  uint64 `json:"redriven"`  // of those, copies in a dead-letter queue
+	Filtered  uint64 `json:"filtered"`  // copies rejected by a filter policy
+	Failed    uint64 `json:"failed"`    // copies whose delivery failed permanently
+	Redriven  uint64 `json:"redriven"`  // failed copies that were moved to a dead-letter queue
 	Damaged   bool   `json:"damaged"`
-	Jobs      int    `json:"jobs"` // deliveries to endpoints that have not succeeded yet
+	Jobs      int    `json:"jobs"` // pending deliveries to endpoints
 
 	Archive *Archive `json:"archive,omitempty"`
 }
 
-// TopicSubscriptions is the answer of GET /topics/{account}/{name}/subscriptions.
+// TopicSubscriptions is the response to GET /topics/{account}/{name}/subscriptions.
 type TopicSubscriptions struct {
 	Topic         Topic          `json:"topic"`
 	Subscriptions []Subscription `json:"subscriptions"`
-	Next          string         `json:"next"` // ?after= of the next page; empty on the last
+	Next          string         `json:"next"` // value of ?after= for the next page; empty on the last page
 }
 
-// getTopics answers with the topics of listFilter, by account and name; with ?limit=, with a page.
+// getTopics lists the topics that pass listFilter, sorted by account and name. ?limit= enables pagination.
 func (s *server) getTopics(w http.ResponseWriter, r *http.Request) {
 	limit, err := parseLimit(r, math.MaxInt, maxListed)
 	after := r.FormValue("after")
@@ -66,7 +66,7 @@ func (s *server) getTopics(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, topics)
 }
 
-// jobsByTopic adds up the protocols of each topic.
+// jobsByTopic returns each topic's delivery statistics, summed over all protocols.
 func (s *server) jobsByTopic() map[sns.TopicKey]sns.JobCensus {
 	sums := map[sns.TopicKey]sns.JobCensus{}
 	for _, c := range s.Node.JobCensus() {
@@ -85,14 +85,14 @@ func newTopic(show *redactor, t sns.TopicCensus, jobs sns.JobCensus) Topic {
 	}
 }
 
-// A page has at most maxSubscriptions, whose filter policies total at most maxFilterBytes, the size
-// of the largest one.
+// A page holds at most maxSubscriptions subscriptions, whose filter policies total at most maxFilterBytes (the size of
+// the largest valid policy).
 const (
 	maxSubscriptions = 1000
 	maxFilterBytes   = 256 << 10
 )
 
-// fittingSubscriptions lowers the limit of a page, to no less than 1, so that it keeps to maxFilterBytes.
+// fittingSubscriptions reduces a page limit, to no less than 1, so that the filter policies fit in maxFilterBytes.
 func (s *server) fittingSubscriptions(topic sns.TopicKey, after sns.SubscriptionPlace, limit int) int {
 	_, page, _ := s.Node.Topic(topic, after, limit)
 	size := 0
@@ -105,8 +105,7 @@ func (s *server) fittingSubscriptions(topic sns.TopicKey, after sns.Subscription
 	return limit
 }
 
-// getSubscriptions answers with a page of a topic's subscriptions, in the order of
-// protocol and endpoint.
+// getSubscriptions responds with a page of a topic's subscriptions, sorted by protocol and endpoint.
 func (s *server) getSubscriptions(w http.ResponseWriter, r *http.Request) {
 	key, show := sns.TopicKey(pathKey(r)), s.redactor(r)
 	after, err := parsePlace(show, key, r.FormValue("after"))
@@ -129,7 +128,7 @@ func (s *server) getSubscriptions(w http.ResponseWriter, r *http.Request) {
 	for _, sub := range page.Subscriptions {
 		shown := s.newSubscription(show, &settings, sub)
 		if !callerOf(r).isOperator() {
-			shown.Token = "" // it would confirm in the name of the endpoint's owner
+			shown.Token = "" // the token would let the caller confirm on behalf of the endpoint's owner
 		}
 		response.Subscriptions = append(response.Subscriptions, shown)
 	}
@@ -139,12 +138,12 @@ func (s *server) getSubscriptions(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, response)
 }
 
-// placeText is what a page of subscriptions goes on behind.
+// placeText encodes the cursor after which the next page of subscriptions starts.
 func placeText(show *redactor, p sns.SubscriptionPlace) string {
 	return p.Protocol.String() + " " + show.id(sns.SubscriptionKey{Topic: p.Topic, ID: p.Subscription}) + " " + p.Endpoint
 }
 
-// parsePlace reads what placeText has written; an empty text is the start.
+// parsePlace decodes a cursor written by placeText. An empty cursor means the first page.
 func parsePlace(show *redactor, topic sns.TopicKey, text string) (p sns.SubscriptionPlace, err error) {
 	if text == "" {
 		return p, nil
@@ -159,7 +158,7 @@ func parsePlace(show *redactor, topic sns.TopicKey, text string) (p sns.Subscrip
 	return p, nil
 }
 
-// postSigningKey makes a new key for SNS messages.
+// postSigningKey creates a new key for signing SNS messages.
 func (s *server) postSigningKey(w http.ResponseWriter, r *http.Request) {
 	name, err := s.Node.RotateSigningKey(r.Context())
 	if err != nil {
@@ -170,8 +169,8 @@ func (s *server) postSigningKey(w http.ResponseWriter, r *http.Request) {
 	s.respond(w, map[string]string{"certificate": name})
 }
 
-// getSigningCertificates answers with the certificates of SNS messages in PEM, by the last part
-// of their URLs. The API port gives them to anybody.
+// getSigningCertificates responds with the SNS signing certificates in PEM, keyed by the last segment of their URLs.
+// They are public: the API port serves them without authentication.
 func (s *server) getSigningCertificates(w http.ResponseWriter, _ *http.Request) {
 	certificates := map[string]string{}
 	for _, key := range s.Node.Settings().SigningKeys {

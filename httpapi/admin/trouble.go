@@ -21,15 +21,15 @@ const (
 	MaxFindings = 1000
 )
 
-// severities are the values of ?only=.
+// severities maps each value of ?only= to the severities that it selects.
 var severities = map[string][]trouble.Severity{
 	"":        {trouble.Critical, trouble.Warning, trouble.Advice},
 	"trouble": {trouble.Critical, trouble.Warning},
 	"advice":  {trouble.Advice},
 }
 
-// getTrouble answers with a trouble.Selection. A node that is not ready says so in a finding;
-// whom that would not reach it refuses, lest an empty answer be taken for good news.
+// getTrouble responds with a trouble.Selection. A node that is not ready reports that as a finding. If the query would
+// exclude that finding, the node returns an error instead, so that an empty response is not mistaken for good health.
 func (s *server) getTrouble(w http.ResponseWriter, r *http.Request) {
 	query, err := s.troubleQuery(r)
 	if err != nil {
@@ -56,7 +56,7 @@ func (s *server) troubleQuery(r *http.Request) (q trouble.Query, err error) {
 		return q, fmt.Errorf("invalid only=%q: expected trouble or advice", r.FormValue("only"))
 	}
 	c, account, prefix := callerOf(r), r.FormValue("account"), r.FormValue("prefix")
-	if account != "" && !arns.IsAccountID(account) { // it would have no findings, which reads as good news
+	if account != "" && !arns.IsAccountID(account) { // an invalid account would have no findings and so look healthy
 		return q, fmt.Errorf("invalid account %q: expected a 12-digit account ID", account)
 	}
 	queue := r.FormValue("queue")
@@ -81,7 +81,8 @@ func (s *server) troubleQuery(r *http.Request) (q trouble.Query, err error) {
 	return q, nil
 }
 
-// withholdDetails blanks what a caller may list but not read: texts and commands hold attributes and policies.
+// withholdDetails redacts the findings about resources that the caller may list but not read, because a finding's text
+// and command can contain attributes and policies.
 func (s *server) withholdDetails(r *http.Request, findings []trouble.Finding) {
 	for i, f := range findings {
 		if err := s.permitDetails(r, f.Subject); err != nil {
@@ -93,7 +94,7 @@ func (s *server) withholdDetails(r *http.Request, findings []trouble.Finding) {
 func (s *server) permitDetails(r *http.Request, subject trouble.Subject) error {
 	declared, ok := s.resourceTypes[subject.Type]
 	switch c := callerOf(r); {
-	case c.isOperator(), subject.Type == trouble.NodeSubject, subject.Type == trouble.ClusterSubject: // never listed for users
+	case c.isOperator(), subject.Type == trouble.NodeSubject, subject.Type == trouble.ClusterSubject: // users never see node or cluster findings
 		return nil
 	case c.user != nil:
 		return s.permitUser(r, c, subject, adminapi.ActionRead)
@@ -105,7 +106,7 @@ func (s *server) permitDetails(r *http.Request, subject trouble.Subject) error {
 	return nil
 }
 
-// site is where the caller reaches this node. ?admin= tells it for one behind a proxy.
+// site returns the URLs at which the caller reaches this node. A caller behind a proxy can set ?admin=.
 func (s *server) site(r *http.Request) trouble.Site {
 	return trouble.Site{API: s.apiURL(r), Admin: cmp.Or(r.FormValue("admin"), s.adminURL(r))}
 }
@@ -113,7 +114,7 @@ func (s *server) site(r *http.Request) trouble.Site {
 func (s *server) adminURL(r *http.Request) string {
 	public := publicAdminURL(s.Node.Settings())
 	if u, err := url.Parse(public); err == nil && public != "" && strings.EqualFold(u.Host, r.Host) {
-		return public // with the prefix that a proxy has taken off
+		return public // includes the path prefix that a proxy has stripped
 	}
 	own := url.URL{Scheme: "http", Host: r.Host}
 	if s.cameByTLS(r) {
@@ -129,15 +130,15 @@ func (s *server) apiURL(r *http.Request) string {
 	return s.APIURL((&url.URL{Host: r.Host}).Hostname())
 }
 
-// isAmazon reports whether a URL has a name of AWS. A cluster may stand in under one, but
-// only for machines whose resolver says so.
+// isAmazon reports whether a URL has an AWS host name. A cluster may be served under such a name, but only machines
+// whose DNS resolver is configured for that can reach it there.
 func isAmazon(text string) bool {
 	u, err := url.Parse(strings.ToLower(text))
 	return err == nil && arns.IsAWSHost(u.Hostname())
 }
 
-// Findings implements adminapi.Port. Like the console's overview, it combines what the members say
-// of themselves with this node's examination of the state.
+// Findings implements adminapi.Port. Like the console's overview, it combines the status that each member reports with
+// this node's examination of the replicated state.
 func (s *server) Findings(ctx context.Context) (findings []trouble.Finding, complete bool) {
 	c := newCluster(s.status(), s.Node.Reports(ctx))
 	if !c.Self.Ready {

@@ -11,14 +11,14 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// reportLife is how long one examination serves all who poll: longer where it costs more.
+// reportLife returns how long a report is cached. More queues make a report costlier, so it is cached for longer.
 func reportLife(r *trouble.Report) time.Duration {
 	const shortest, longest, perQueue = 2 * time.Second, 5 * time.Second, 500 * time.Microsecond
 	queues, _ := r.Standings()
 	return min(max(shortest, time.Duration(len(queues))*perQueue), longest)
 }
 
-// examination is the latest one. Its lock also lets only one run at a time.
+// examination caches the latest trouble report. Its mutex also ensures that only one report is computed at a time.
 type examination struct {
 	mu     sync.Mutex
 	report *trouble.Report
@@ -26,8 +26,8 @@ type examination struct {
 	ready  bool
 }
 
-// examine returns a recent report, or with fresh one that began after the call: those who
-// wait for their turn share the next.
+// examine returns a recent trouble report. If fresh is set, the report's computation began after this call did; callers
+// that are waiting for the mutex share the next report.
 func (s *server) examine(fresh bool) *trouble.Report {
 	e, asked := &s.examination, s.Node.Now()
 	e.mu.Lock()
@@ -50,7 +50,7 @@ func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	return facts
 }
 
-// stateFacts is what the rules on the resources of the services go by.
+// stateFacts collects the input for the trouble rules about queues, topics and other service resources.
 func (s *server) stateFacts(now sqs.Time) trouble.Facts {
 	settings := s.Node.Settings()
 	facts := trouble.Facts{
@@ -67,12 +67,12 @@ func (s *server) stateFacts(now sqs.Time) trouble.Facts {
 		var backlogs []target.Backlog
 		viewer.View(func(v raftfsm.View) { ledger, backlogs = v.Losses(), v.Topics().Backlogs() })
 		facts.Problems = append(facts.Problems, backlogProblems(backlogs, now)...)
-		facts.Drops = ledger.Recent(s.Node.Now()) // sorts, so apply must not wait for it
+		facts.Drops = ledger.Recent(s.Node.Now()) // Recent sorts, so it runs outside View to avoid blocking apply
 	}
 	return facts
 }
 
-// Facts is what the rules on nodes go by.
+// Facts converts the status into the input for the trouble rules about nodes.
 func (s *Status) Facts() trouble.Node {
 	n := trouble.Node{
 		Name: s.Node, Alone: len(s.Members) == 1, Ready: s.Ready, Reasons: s.Reasons, SendsHeld: s.SendsHeld, DiskFree: s.Disk.FreeBytes, DiskReserve: s.Disk.ReserveBytes,

@@ -12,7 +12,7 @@ type User struct {
 	Name      string                     `json:"name"`
 	ARN       string                     `json:"arn"`
 	ID        string                     `json:"id"`
-	CreatedMS int64                      `json:"created_ms"` // since the Unix epoch
+	CreatedMS int64                      `json:"created_ms"` // Unix milliseconds
 	Tags      map[string]string          `json:"tags"`
 	Attached  []string                   `json:"attached"`
 	Inline    map[string]json.RawMessage `json:"inline"`
@@ -23,10 +23,10 @@ type User struct {
 type NewUser struct {
 	Name   string   `json:"name"`
 	Attach []string `json:"attach,omitempty"`
-	Key    bool     `json:"key,omitempty"` // make an access key too
+	Key    bool     `json:"key,omitempty"` // also create an access key
 }
 
-// AddedUser is the answer.
+// AddedUser is the response to POST /accounts/{account}/users.
 type AddedUser struct {
 	ARN string  `json:"arn"`
 	Key KeyPair `json:"key,omitzero"`
@@ -46,7 +46,7 @@ func (s *server) newUser(u *iam.User) User {
 	return user
 }
 
-// findUser looks in the account of the path.
+// findUser looks up a user in the account named in the request path.
 func findUser(r *http.Request, state *iam.State, name string) (*iam.User, error) {
 	if u := state.User(r.PathValue("account"), name); u != nil {
 		return u, nil

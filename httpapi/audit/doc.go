@@ -1,11 +1,9 @@
-// Package audit writes who did what, from where and with which outcome, as lines of
-// JSON with the fields of AWS CloudTrail. The API port and the admin port share one
-// Log.
+// Package audit records who did what, from where and with what outcome, as JSON lines with the fields of AWS
+// CloudTrail. The API port and the admin port share one Log.
 //
-// No request waits for it. Lines gather in a bounded backlog, which one goroutine
-// writes. What finds no room there is counted, and the log tells of the gap once it can
-// be written again.
+// Requests never wait for the log. Lines collect in a bounded backlog, which a single goroutine writes out. Events that
+// do not fit are counted, and the log records the gap once writing works again.
 //
-// The ports choose what an Event holds, and give it no body, secret or token. This
-// package cuts credentials and queries out of URLs and bounds the length of texts.
+// The ports decide what an Event contains, and never include a message body, secret or token. This package also strips
+// credentials and query strings from URLs and truncates long strings.
 package audit

@@ -11,30 +11,30 @@ import (
 // Event is one request and its outcome (CloudTrail user guide, "Record contents").
 type Event struct {
 	Time         time.Time      `json:"eventTime"`
-	Source       string         `json:"eventSource"` // sqs.amazonaws.com and the like, or OwnSource
+	Source       string         `json:"eventSource"` // a service such as sqs.amazonaws.com, or OwnSource
 	Name         string         `json:"eventName"`
 	Identity     Identity       `json:"userIdentity"`
 	Region       string         `json:"awsRegion,omitempty"`
-	Address      string         `json:"sourceIPAddress,omitempty"` // without a port
+	Address      string         `json:"sourceIPAddress,omitempty"` // client IP address, without a port
 	UserAgent    string         `json:"userAgent,omitempty"`
-	ErrorCode    string         `json:"errorCode,omitempty"` // empty: it succeeded
+	ErrorCode    string         `json:"errorCode,omitempty"` // empty on success
 	ErrorMessage string         `json:"errorMessage,omitempty"`
-	Request      map[string]any `json:"requestParameters"` // of texts, numbers, truth values, []string and such maps
-	Response     map[string]any `json:"responseElements"`  // likewise
+	Request      map[string]any `json:"requestParameters"` // values are strings, numbers, booleans, []string or nested maps
+	Response     map[string]any `json:"responseElements"`  // same value types as Request
 	RequestID    string         `json:"requestID,omitempty"`
 	ReadOnly     bool           `json:"readOnly"`
 	Resources    []Resource     `json:"resources,omitempty"`
-	Account      string         `json:"recipientAccountId,omitempty"` // that owns what was asked for
-	Data         bool           `json:"-"`                            // it is about messages
+	Account      string         `json:"recipientAccountId,omitempty"` // account that owns the requested resource
+	Data         bool           `json:"-"`                            // true for a data event, that is, an operation on messages
 }
 
-// OwnSource is the source of events that are no action of AWS.
+// OwnSource is the source of events that do not correspond to an AWS action.
 const OwnSource = "holdfast"
 
-// Hidden stands for a value that the log must not have.
+// Hidden replaces a value that must not appear in the log.
 const Hidden = "HIDDEN_DUE_TO_SECURITY_REASONS"
 
-// Identity is who asked.
+// Identity describes the caller of a request.
 type Identity struct {
 	Type        IdentityType `json:"type"`
 	PrincipalID string       `json:"principalId,omitempty"`
@@ -47,24 +47,24 @@ type Identity struct {
 // IdentityType is the kind of an Identity.
 type IdentityType string
 
-// The kinds of identities. CloudTrail has all but Operator.
+// The identity types. All except Operator also exist in CloudTrail.
 const (
 	IAMUser    IdentityType = "IAMUser"
 	Root       IdentityType = "Root"
-	AWSAccount IdentityType = "AWSAccount" // named by a signature that was not verified
+	AWSAccount IdentityType = "AWSAccount" // an account named by a signature that was not verified
 	AWSService IdentityType = "AWSService" // the node itself
-	Operator   IdentityType = "Operator"   // let in by the admin port for a token, or for where it called from
+	Operator   IdentityType = "Operator"   // an admin port caller authorized by a token or by its source address
 	Unknown    IdentityType = "Unknown"
 )
 
-// Resource is what a request was about.
+// Resource is a resource that a request operated on.
 type Resource struct {
 	ARN     string `json:"ARN"`
 	Account string `json:"accountId"`
 	Type    string `json:"type"` // such as AWS::SQS::Queue
 }
 
-// record is an event as it is written.
+// record is the JSON form of an event in the log.
 type record struct {
 	Version string `json:"eventVersion"`
 	Event
@@ -73,15 +73,15 @@ type record struct {
 	Category string `json:"eventCategory"`
 }
 
-// Bounds of what a client can bring into the log, in bytes.
+// Size limits, in bytes, on client-controlled data in the log.
 const (
-	maxRemark = 1 << 10 // user agent and error message, as in CloudTrail
+	maxRemark = 1 << 10 // limit for the user agent and the error message, as in CloudTrail
 	maxValue  = 32 << 10
 	maxLine   = 100 << 10
 )
 
-// line encodes an event. One that is too long keeps its short texts, so that padding
-// does not hide what a request has named.
+// line encodes the event as one JSON line. An oversized event keeps its short string parameters, so that a client
+// cannot hide the resources it named by padding the request.
 func (e *Event) line() []byte {
 	r := record{Version: "1.09", Event: *e, ID: string(wire.AppendUUID(nil, wire.RandomUUID())), Type: "AwsApiCall", Category: "Management"}
 	if e.Data {
@@ -96,7 +96,7 @@ func (e *Event) line() []byte {
 	line, err := json.Marshal(&r)
 	if err != nil || len(line) > maxLine {
 		r.Request, r.Response = shortTexts(r.Request), shortTexts(r.Response)
-		line, _ = json.Marshal(&r) // only the maps can hold what JSON cannot
+		line, _ = json.Marshal(&r) // cannot fail: only the maps could hold unencodable values
 	}
 	return append(line, '\n')
 }
@@ -136,11 +136,11 @@ func cleanMap(values map[string]any) map[string]any {
 	return clean
 }
 
-// userInfo reaches to the last @, since people leave slashes, blanks and @ in passwords
-// unescaped. In a JSON document it stays within one string.
+// userInfo matches the credentials in a URL. It extends to the last @, because people leave slashes, spaces and @
+// unescaped in passwords. It stops at a quote, so in a JSON document it stays within one string.
 var userInfo = regexp.MustCompile(`://[^"]*@`)
 
-// urlQuery is where the URL of a function may have its key.
+// urlQuery matches the query string of a URL, where a function URL may carry its secret key.
 var urlQuery = regexp.MustCompile(`(://[^"\s?]*\?)[^"\s]+`)
 
 func cleanText(text string, limit int) string {

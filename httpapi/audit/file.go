@@ -8,16 +8,15 @@ import (
 	"strconv"
 )
 
-// File is a file of lines that rotates: when it is full it becomes Path.1, that one
-// Path.2, and so on. It is opened for each write, so another program may move, empty or
-// remove it at any time. It is for one goroutine.
+// File is a rotating log file: when it is full, Path is renamed to Path.1, Path.1 to Path.2, and so on. It is reopened
+// for each write, so another program may move, truncate or remove it at any time. It is not safe for concurrent use.
 type File struct {
 	Path string
-	Size int64 // in bytes, at which it is full; 0: never
-	Keep int   // how many full files are kept; at least 1
+	Size int64 // size in bytes at which the file is rotated; 0 disables rotation
+	Keep int   // number of rotated files to keep; at least 1
 }
 
-// Check makes the file, or tells why it cannot be written.
+// Check creates the file if necessary and returns an error if it cannot be written.
 func (f File) Check() error {
 	_, err := f.append(nil)
 	return err
@@ -37,8 +36,8 @@ func (f File) Write(lines []byte) (written int, err error) {
 	return written, err
 }
 
-// fitting returns the lines that the file has room for; an empty file takes one at
-// least. A link or a device must keep its name and is never full.
+// fitting returns the leading lines that fit in the file. An empty file accepts at least one line. A symlink or device
+// must not be renamed, so it is never considered full.
 func (f File) fitting(lines []byte) []byte {
 	room := f.Size
 	info, err := os.Lstat(f.Path)
@@ -56,8 +55,8 @@ func (f File) fitting(lines []byte) []byte {
 
 func wholeLines(text []byte) []byte { return text[:bytes.LastIndexByte(text, '\n')+1] }
 
-// rotate moves the files up as far as the first free number, so that a rotation that
-// fails halfway drops no further file when it is tried again.
+// rotate renames each file to the next number, stopping at the first unused number, so that retrying a rotation that
+// failed halfway does not drop another file.
 func (f File) rotate() error {
 	free := 1
 	for ; free < f.Keep; free++ {
@@ -82,7 +81,7 @@ func (f File) numbered(n int) string {
 
 var errNamedPipe = errors.New("is a pipe, which loses what is written while it has no reader")
 
-// append takes back the part of a line that a full disk has left.
+// append writes lines to the file. If the write fails midway, as on a full disk, the partial line is removed.
 func (f File) append(lines []byte) (n int, err error) {
 	file, err := os.OpenFile(f.Path, os.O_RDWR|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
@@ -95,13 +94,13 @@ func (f File) append(lines []byte) (n int, err error) {
 	}
 	if n, err = file.Write(lines); err != nil && n > 0 {
 		n = len(wholeLines(lines[:n]))
-		_ = file.Truncate(size + int64(n)) // or endLastLine sets it apart
+		_ = file.Truncate(size + int64(n)) // if this fails, endLastLine terminates the partial line later
 	}
 	return n, err
 }
 
-// endLastLine keeps a line that a crash has torn from spoiling the next one, and returns
-// the size of the file.
+// endLastLine terminates a partial last line left by a crash, so that it does not corrupt the next line. It returns the
+// size of the file.
 func endLastLine(file *os.File) (size int64, err error) {
 	info, err := file.Stat()
 	switch {

@@ -13,28 +13,27 @@ import (
 
 // Config configures a Log.
 type Config struct {
-	// Data has the log take data events that succeeded, too.
+	// Data enables logging of successful data events (operations on messages).
 	Data bool
-	// Logger is told when writing fails and when it works again. Default: discarded.
+	// Logger receives a message when writing fails and when it recovers. By default the messages are discarded.
 	Logger *slog.Logger
-	// Now is the clock of the log's own events. Default time.Now.
+	// Now is the clock for events that the log itself generates. It defaults to time.Now.
 	Now func() time.Time
 }
 
 const (
-	// maxBacklog bounds the lines that wait to be written, in bytes. Its upper half is
-	// kept for changes that succeeded, so that no flood of other events crowds them out.
+	// maxBacklog limits the bytes waiting to be written. Its upper half is reserved for successful changes, so that a
+	// flood of other events cannot crowd them out.
 	maxBacklog = 16 << 20
 
-	// retryEvery is how often a failed write is tried again, and a gap is told.
+	// retryEvery is the interval at which a failed write is retried and omitted events are reported.
 	retryEvery = time.Second
 
-	// stalledAfter is how long a write may take before Status tells of it.
+	// stalledAfter is how long a write may block before Status reports an error.
 	stalledAfter = 5 * time.Second
 )
 
-// Log is an audit log. Its methods may be called concurrently. A nil Log takes no
-// events.
+// Log is an audit log. It is safe for concurrent use. A nil Log discards all events.
 type Log struct {
 	config  Config
 	out     io.Writer
@@ -43,25 +42,25 @@ type Log struct {
 	closed  chan struct{}
 
 	mu         sync.Mutex
-	backlog    []byte // its front may be in the hands of out
+	backlog    []byte // unwritten lines; out.Write may be reading a prefix of them
 	strangers  strangers
 	counts     Counts
-	told       Counts    // as of the last gap that was told
-	writeBegan time.Time // zero between writes
-	err        error     // of the last write
+	told       Counts    // counts when the last gap was reported
+	writeBegan time.Time // start of the write in progress; zero between writes
+	err        error     // error from the last write
 }
 
-// Counts says what has become of events since the start.
+// Counts holds the number of events by outcome since the Log was created.
 type Counts struct {
 	Written    uint64 `json:"written"`
-	Lost       uint64 `json:"lost"`       // the backlog had no room
-	Suppressed uint64 `json:"suppressed"` // refusals of unknown callers beyond their bound
+	Lost       uint64 `json:"lost"`       // dropped because the backlog was full
+	Suppressed uint64 `json:"suppressed"` // rejected requests from unknown callers, dropped by the rate limit
 }
 
-// Status says how a Log is doing.
+// Status describes the health of a Log.
 type Status struct {
 	Counts
-	Error string `json:"error,omitempty"` // why it is not being written
+	Error string `json:"error,omitempty"` // why the log cannot be written
 }
 
 // New starts a log that writes to out until Close.
@@ -77,13 +76,12 @@ func New(out io.Writer, c Config) *Log {
 	return l
 }
 
-// Takes reports whether such an event is logged, for a caller that would rather not
-// make it in vain.
+// Takes reports whether an event of this kind would be logged, so that a caller can avoid building it needlessly.
 func (l *Log) Takes(data, refused bool) bool {
 	return l != nil && (!data || refused || l.config.Data)
 }
 
-// Record logs an event. It neither keeps the event nor waits for the disk.
+// Record logs an event. It neither retains e nor waits for the disk.
 func (l *Log) Record(e *Event) {
 	refused := e.ErrorCode != ""
 	if !l.Takes(e.Data, refused) || refused && e.Identity.Type == Unknown && !l.admitStranger(e.Address) {
@@ -103,7 +101,7 @@ func (l *Log) Record(e *Event) {
 	if l.err == nil {
 		select {
 		case l.wake <- struct{}{}:
-		default: // it has been woken
+		default: // a wake-up is already pending
 		}
 	}
 }
@@ -118,7 +116,7 @@ func (l *Log) admitStranger(address string) bool {
 	return admitted
 }
 
-// Status is nil for a nil Log.
+// Status returns the log's counters and current error, or nil for a nil Log.
 func (l *Log) Status() *Status {
 	if l == nil {
 		return nil
@@ -134,7 +132,7 @@ func (l *Log) Status() *Status {
 	return s
 }
 
-// Close writes the backlog, and waits for that until ctx ends. It may be called once.
+// Close writes out the backlog, waiting at most until ctx is done. It must not be called twice.
 func (l *Log) Close(ctx context.Context) error {
 	if l == nil {
 		return nil
@@ -171,7 +169,7 @@ func (l *Log) run() {
 	}
 }
 
-// flush writes the backlog and reports whether that worked. What was not written stays.
+// flush writes the backlog and reports whether it succeeded. Unwritten lines stay in the backlog.
 func (l *Log) flush() bool {
 	l.mu.Lock()
 	lines, failing := l.backlog, l.err != nil
@@ -199,8 +197,8 @@ func (l *Log) flush() bool {
 	return err == nil
 }
 
-// noteGap adds an event that counts those left out since the last such event, and
-// reports whether there were any.
+// noteGap appends an EventsOmitted event that counts the events dropped since the previous gap, and reports whether any
+// were dropped.
 func (l *Log) noteGap() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -218,20 +216,20 @@ func (l *Log) noteGap() bool {
 
 func countLines(text []byte) uint64 { return uint64(bytes.Count(text, []byte{'\n'})) }
 
-// Bounds of the refusals of unknown callers that are logged in one second. Whoever
-// reaches a port could else fill the log.
+// Per-second limits on logging rejected requests from unknown callers. Without them, anyone who can reach a port could
+// fill the log.
 const (
 	maxPerStranger = 10
 	maxStrangers   = 100
 )
 
-// strangers counts the refusals of unknown callers in the current second, by address.
+// strangers counts the rejected requests from unknown callers in the current second, by address.
 type strangers struct {
 	second   int64
 	refusals map[string]int
 }
 
-// admit reports whether one more refusal is to be logged.
+// admit reports whether another rejected request from address may be logged.
 func (s *strangers) admit(address string, now time.Time) bool {
 	if s.refusals == nil || now.Unix() != s.second {
 		s.second, s.refusals = now.Unix(), map[string]int{}

@@ -10,15 +10,13 @@ import (
 )
 
 const (
-	// maxValues is the most values of one request; a batch of ten messages with
-	// ten attributes each has about 450.
+	// maxValues limits the JSON values in one request. A batch of ten messages with ten attributes each has about 450.
 	maxValues = 16_384
-	// maxBulkValues replaces it in ParseBulk. It is what fits into 1 MiB.
+	// maxBulkValues replaces maxValues in ParseBulk. It is the most values that fit in 1 MiB.
 	maxBulkValues = 1 << 19
 	// maxDepth is how deep values may nest; no action needs more than seven.
 	maxDepth = 32
-	// keptValues and keptBytes bound what a Document keeps from one request for
-	// the next.
+	// keptValues and keptBytes limit the buffer capacity that a Document retains between requests.
 	keptValues = 1024
 	keptBytes  = 64 << 10
 )
@@ -36,29 +34,27 @@ const (
 	structKind
 )
 
-// value is one value of a request. Values of a list or structure are linked in
-// their order.
+// value is one JSON value in a request. The children of a list or structure form a linked list in document order.
 type value struct {
 	document *Document
-	key      []byte // unescaped; of a structure's member
-	text     []byte // of a scalar: a number as written, a string unescaped
+	key      []byte // unescaped member name, if the parent is a structure
+	text     []byte // text of a scalar: a number as written, or an unescaped string
 	kind     kind
-	child    int32 // index of the first one inside; 0 for none
-	next     int32 // index of the next one beside; 0 for none
+	child    int32 // index of the first child; 0 for none
+	next     int32 // index of the next sibling; 0 for none
 }
 
-// Document is a parsed request. It may be used again for another one; what was
-// read from it with Bytes is invalid then.
+// Document is a parsed request. It can be reused for another request, which invalidates slices returned by Bytes.
 type Document struct {
 	values  []value
 	data    []byte
 	at      int
-	limit   int    // of values
-	scratch []byte // of strings that had escapes
+	limit   int    // maximum number of values
+	scratch []byte // buffer for strings that needed unescaping
 	err     error  // the first type error
 }
 
-// The errors of Parse. Their texts are for the client.
+// Errors returned by Parse. Their messages are sent to the client.
 const (
 	errSyntax   = wire.ReadError("The request is not valid JSON.")
 	errEncoding = wire.ReadError("The request is not valid UTF-8.")
@@ -67,12 +63,11 @@ const (
 	errObject   = wire.ReadError("The request is not a JSON object.")
 )
 
-// Parse reads a request, which must be one JSON object; an empty one stands for
-// an object without members. The document refers to body until the next Parse.
-// The error's text may be shown to the client.
+// Parse parses a request, which must be a single JSON object. An empty body counts as an empty object. The document
+// references body until the next Parse. The error message may be shown to the client.
 func (d *Document) Parse(body []byte) (wire.Input, error) { return d.parse(body, maxValues) }
 
-// ParseBulk is Parse for a request that may have very many values. They can take 40 MB.
+// ParseBulk is like Parse with a much higher limit on the number of values, which can then occupy 40 MB.
 func (d *Document) ParseBulk(body []byte) (wire.Input, error) { return d.parse(body, maxBulkValues) }
 
 func (d *Document) parse(body []byte, limit int) (wire.Input, error) {
@@ -100,10 +95,10 @@ func (d *Document) parse(body []byte, limit int) (wire.Input, error) {
 	return &d.values[0], nil
 }
 
-// Size is the memory of the parsed values in bytes, without their texts.
+// Size returns the bytes of memory used by the parsed values, excluding their text.
 func (d *Document) Size() int { return len(d.values) * int(unsafe.Sizeof(value{})) }
 
-// Release drops what refers to the request, and buffers that grew large.
+// Release drops all references to the request and frees buffers that have grown large.
 func (d *Document) Release() {
 	d.data, d.err = nil, nil
 	clear(d.values)
@@ -127,7 +122,7 @@ func (d *Document) skipSpace() {
 	}
 }
 
-// peek returns the next byte after spaces, and 0 at the end.
+// peek skips whitespace and returns the next byte, or 0 at the end of the input.
 func (d *Document) peek() byte {
 	d.skipSpace()
 	if d.at == len(d.data) {
@@ -136,7 +131,7 @@ func (d *Document) peek() byte {
 	return d.data[d.at]
 }
 
-// parseValue appends the value that begins here, and all inside it.
+// parseValue parses the value at the current position and appends it and its descendants to d.values.
 func (d *Document) parseValue(key []byte, depth int) (err error) {
 	switch {
 	case depth > maxDepth:
@@ -167,7 +162,7 @@ func (d *Document) parseValue(key []byte, depth int) (err error) {
 	return err
 }
 
-// parseMembers reads the inside of a structure or a list, up to its end.
+// parseMembers parses the contents of a structure or list, including the closing delimiter.
 func (d *Document) parseMembers(parent, depth int, end byte) error {
 	d.at++
 	if d.peek() == end {
@@ -255,7 +250,7 @@ func (d *Document) parseNumber() ([]byte, error) {
 	return d.data[from:d.at], nil
 }
 
-// digits skips digits, and reports whether there was one.
+// digits skips a run of digits and reports whether there was at least one.
 func (d *Document) digits() bool {
 	from := d.at
 	for d.at < len(d.data) && '0' <= d.data[d.at] && d.data[d.at] <= '9' {
@@ -264,8 +259,8 @@ func (d *Document) digits() bool {
 	return d.at > from
 }
 
-// parseString returns the string that begins here, unescaped: a part of the
-// request if there was nothing to unescape.
+// parseString returns the unescaped string at the current position. If the string has no escapes, the result is a slice
+// of the request body.
 func (d *Document) parseString() ([]byte, error) {
 	from := d.at + 1
 	n := plainLength(d.data[from:])
@@ -285,7 +280,7 @@ func (d *Document) parseString() ([]byte, error) {
 			d.at++
 			return d.scratch[start:len(d.scratch):len(d.scratch)], nil
 		case c != '\\':
-			return nil, errSyntax // a control character
+			return nil, errSyntax // unescaped control character
 		}
 		if err := d.unescape(); err != nil {
 			return nil, err
@@ -297,14 +292,13 @@ func (d *Document) parseString() ([]byte, error) {
 	return nil, errSyntax
 }
 
-// plainLength returns how many bytes of s stand for themselves in a string: up
-// to a quote, a backslash, or a control character.
+// plainLength returns the length of the prefix of s before the first quote, backslash or control character.
 func plainLength(s []byte) int {
 	const ones, tops = 0x0101010101010101, 0x8080808080808080
 	n := 0
 	for ; n <= len(s)-8; n += 8 {
 		w := binary.LittleEndian.Uint64(s[n : n+8])
-		// With bit 1 flipped a quote is a space, so one borrow shows it and the control characters.
+		// Flipping bit 1 turns a quote into a space, so one subtraction detects both quotes and control characters.
 		low, slash := w^(ones*2), w^(ones*'\\')
 		stop := ((low - ones*(' '+1)) | (slash - ones)) &^ w & tops
 		if stop != 0 {

@@ -10,8 +10,7 @@ import (
 	"holdfast.internal/httpapi/wire"
 )
 
-// The type errors of AWS (recorded by the LocalStack project as the texts of
-// the service's framework).
+// Type errors, worded as AWS's service framework words them (recorded by the LocalStack project).
 const (
 	errStruct    = wire.ReadError("Start of structure or map found where not expected.")
 	errList      = wire.ReadError("Start of list found where not expected")
@@ -21,7 +20,7 @@ const (
 	errIntFormat = wire.ReadError("NUMBER_VALUE can not be converted to an Integer")
 )
 
-// fail notes the first type error of the request.
+// fail records err unless the request already has a type error.
 func (v *value) fail(err error) {
 	if v.document.err == nil {
 		v.document.err = err
@@ -31,8 +30,7 @@ func (v *value) fail(err error) {
 // Err implements wire.Input.
 func (v *value) Err() error { return v.document.err }
 
-// member returns the last member of that name; nil if there is none or it is
-// null.
+// member returns the last member with the given name, or nil if that member is missing or null.
 func (v *value) member(name string) *value {
 	var found *value
 	values := v.document.values
@@ -60,7 +58,7 @@ func (v *value) token() string {
 	return "STRING_VALUE"
 }
 
-// scalar reports whether v may be read as a scalar of that type.
+// scalar reports whether v has one of the given kinds. If not, it records a type error for the target type.
 func (v *value) scalar(target string, kinds ...kind) bool {
 	if slices.Contains(kinds, v.kind) {
 		return true
@@ -134,8 +132,7 @@ func (v *value) Blob(name string) ([]byte, bool) {
 	return blob, true
 }
 
-// collection returns the member if it is of the kind wanted, a list or a
-// structure.
+// collection returns the named member if it has the wanted kind (list or structure), and nil otherwise.
 func (v *value) collection(name string, want kind) *value {
 	m := v.member(name)
 	switch {
@@ -190,7 +187,7 @@ func (v *value) Structs(l wire.List) ([]wire.Input, bool) {
 	return inputs, true
 }
 
-// length is the number of values in a list or structure.
+// length returns the number of values in a list or structure.
 func (v *value) length() (n int) {
 	for i := v.child; i != 0; i = v.document.values[i].next {
 		n++
@@ -198,8 +195,7 @@ func (v *value) length() (n int) {
 	return n
 }
 
-// structure reports whether v is a structure. Anything else but null is an
-// error.
+// structure reports whether v is a structure. For any other kind except null, it records a type error.
 func (v *value) structure() bool {
 	switch v.kind {
 	case structKind:
@@ -213,8 +209,7 @@ func (v *value) structure() bool {
 	return false
 }
 
-// TextMap implements wire.Input. Numbers and booleans count as their text; of
-// a repeated key the last value counts.
+// TextMap implements wire.Input. Numbers and booleans are read as text. If a key is repeated, the last value wins.
 func (v *value) TextMap(m wire.Map) ([]wire.Pair, bool) {
 	of := v.collection(m.JSON, structKind)
 	if of == nil {
@@ -243,10 +238,10 @@ func (v *value) TextMap(m wire.Map) ([]wire.Pair, bool) {
 	return pairs, true
 }
 
-// maxPairs is the most entries of a map of texts; no action takes more than 50.
+// maxPairs limits the entries in a string map. No action accepts more than 50.
 const maxPairs = 1024
 
-// setPair adds p, or gives its key another value.
+// setPair appends p, or replaces the value if its key is already present.
 func setPair(pairs []wire.Pair, p wire.Pair) []wire.Pair {
 	for i := range pairs {
 		if pairs[i].Key == p.Key {

@@ -7,20 +7,20 @@ import (
 	"holdfast.internal/httpapi/wire"
 )
 
-// QueryContentType is what a Query request accepts, and gets, if it wants JSON.
+// QueryContentType is the media type with which a Query protocol request asks for, and receives, a JSON response.
 const QueryContentType = "application/json"
 
-// QueryWriter builds the answer to such a request, in the shape that AWS had before its JSON
-// protocol: wrapped as in XML, with the maps of SQS as lists. It is a wire.Output.
+// QueryWriter builds the JSON response to a Query protocol request, in the format that predates the AWS JSON protocol:
+// it has the same wrapper elements as the XML, and SQS maps are written as lists. It implements wire.Output.
 type QueryWriter struct{ Writer }
 
-// oldLists are the lists that have other names there, and are null when they are empty.
+// oldLists are the lists that have different names in the legacy JSON format and are written as null when empty.
 var oldLists = []struct{ action, name, old string }{
 	{"ReceiveMessage", "Messages", "messages"},
 	{"ListQueues", "QueueUrls", "queueUrls"},
 }
 
-// Begin starts the response to an action; result says that the action has output.
+// Begin starts the response to an action. result indicates whether the action has output.
 func (w *QueryWriter) Begin(buf []byte, action string, result bool) {
 	w.Writer.Begin(buf)
 	w.openObject(action + "Response")
@@ -29,7 +29,7 @@ func (w *QueryWriter) Begin(buf []byte, action string, result bool) {
 	}
 }
 
-// End finishes what Begin began, with the same action and result, and returns the buffer.
+// End finishes the response and returns the buffer. action and result must match the call to Begin.
 func (w *QueryWriter) End(action, requestID string, result bool) []byte {
 	for _, l := range oldLists {
 		if l.action == action && !w.comma {
@@ -47,7 +47,7 @@ func (w *QueryWriter) End(action, requestID string, result bool) []byte {
 	return w.Writer.End()
 }
 
-// AppendQueryFault appends an error in that shape.
+// AppendQueryFault appends an error response in the JSON format of the Query protocol.
 func AppendQueryFault(buf []byte, code, message, party, requestID string) []byte {
 	var w Writer
 	w.Begin(buf)
@@ -76,7 +76,7 @@ func (w *QueryWriter) OpenList(l wire.List) {
 	w.Writer.OpenList(wire.List{JSON: name})
 }
 
-// OpenMap implements wire.Output. A map that is flattened in XML is a list of its entries.
+// OpenMap implements wire.Output. A map that is flattened in XML is written as a list of its entries.
 func (w *QueryWriter) OpenMap(m wire.Map) {
 	if m.Entry != "" {
 		w.openObject(m.Query)

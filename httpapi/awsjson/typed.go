@@ -91,7 +91,7 @@ func (w *Writer) TimeItem(l wire.List, value time.Time) {
 	w.FloatItem(l, awsscalar.EpochSeconds(value))
 }
 
-// float writes the special values, which JSON lacks, as strings.
+// float writes a double. JSON has no NaN or infinities, so those are written as strings.
 func (w *Writer) float(f float64) {
 	if math.IsNaN(f) || math.IsInf(f, 0) {
 		w.buf = append(awsscalar.AppendFloat(append(w.buf, '"'), f), '"')

@@ -6,9 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// unescape appends what the escape that begins here stands for to the scratch.
-// A surrogate without its other half becomes the three bytes of its number,
-// which are not valid UTF-8.
+// unescape decodes the escape sequence at the current position and appends the result to d.scratch. A lone surrogate is
+// encoded as three bytes, which are not valid UTF-8.
 func (d *Document) unescape() error {
 	if d.at+1 >= len(d.data) {
 		return errSyntax
@@ -53,7 +52,7 @@ func (d *Document) unescapeUnicode() error {
 	return nil
 }
 
-// pair reads the other half of a surrogate, if that comes next.
+// pair consumes the low surrogate that follows high, if there is one, and returns the combined rune.
 func (d *Document) pair(high rune) (rune, bool) {
 	from := d.at
 	if bytes.HasPrefix(d.data[from:], []byte(`\u`)) {

@@ -17,7 +17,7 @@ const ContentType = "application/x-amz-json-1.0"
 // Writer builds one response. It is a wire.Output.
 type Writer struct {
 	buf   []byte
-	comma bool // a value stands before
+	comma bool // whether the next value needs a comma before it
 }
 
 // Begin starts a response, to be appended to buf.
@@ -25,14 +25,14 @@ func (w *Writer) Begin(buf []byte) {
 	w.buf, w.comma = append(buf, '{'), false
 }
 
-// End finishes the response and returns the buffer. The Writer forgets it.
+// End finishes the response and returns the buffer, which the Writer no longer references.
 func (w *Writer) End() []byte {
 	buf := append(w.buf, '}')
 	w.buf = nil
 	return buf
 }
 
-// name writes what stands before the value of a member.
+// name writes the separator, name and colon that precede a member's value.
 func (w *Writer) name(name string) {
 	w.separate()
 	w.buf = append(w.buf, '"')
@@ -167,14 +167,14 @@ func (w *Writer) CloseEntry(wire.Map) { w.close('}') }
 // CloseMap implements wire.Output.
 func (w *Writer) CloseMap(wire.Map) { w.close('}') }
 
-// key writes a name that came from a client.
+// key writes a member name that came from a client and therefore needs escaping.
 func (w *Writer) key(key string) {
 	w.separate()
 	w.buf = AppendString(w.buf, key)
 	w.buf = append(w.buf, ':')
 }
 
-// AppendString appends s as a JSON string. What is not UTF-8 becomes U+FFFD.
+// AppendString appends s as a JSON string. Invalid UTF-8 is replaced with U+FFFD.
 func AppendString(dst []byte, s string) []byte {
 	if !utf8.ValidString(s) {
 		s = strings.ToValidUTF8(s, "\uFFFD")
@@ -190,8 +190,7 @@ func AppendString(dst []byte, s string) []byte {
 	return append(append(dst, s[from:]...), '"')
 }
 
-// appendBytes is AppendString for long texts, which it looks at eight bytes at
-// a time.
+// appendBytes is like AppendString, but scans eight bytes at a time, which suits long text.
 func appendBytes(dst, s []byte) []byte {
 	if !utf8.Valid(s) {
 		s = bytes.ToValidUTF8(s, []byte("\uFFFD"))

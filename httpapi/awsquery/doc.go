@@ -1,3 +1,2 @@
-// Package awsquery is the AWS Query protocol: requests as Form, responses in
-// XML with Writer.
+// Package awsquery implements the AWS Query protocol. Form parses requests and Writer builds XML responses.
 package awsquery

@@ -13,44 +13,41 @@ import (
 )
 
 const (
-	// maxPairs is the most parameters of one request; a batch of ten messages
-	// with ten attributes each has about 450.
+	// maxPairs limits the parameters in one request. A batch of ten messages with ten attributes each has about 450.
 	maxPairs = 2000
-	// maxBulkPairs replaces it after ResetBulk. No valid request of 1 MiB has more.
+	// maxBulkPairs replaces maxPairs after ResetBulk. No valid request of 1 MiB has more parameters.
 	maxBulkPairs = 1 << 15
-	// maxName is the longest name of a parameter. No action has a longer one, so it is ignored
+	// maxName limits the length of a parameter name. No action has a longer name, so a longer parameter is ignored
 	// rather than compared with all the others.
 	maxName = 256
-	// maxParts is how many parts of a parameter's name are told apart; no
-	// action has names of more than nine.
+	// maxParts limits how many dot-separated parts a parameter name is split into. No action uses more than nine.
 	maxParts = 10
-	// keptNodes and keptBytes bound what a Form keeps from one request for the
-	// next.
+	// keptNodes and keptBytes limit the buffer capacity that a Form retains between requests.
 	keptNodes = 1024
 	keptBytes = 64 << 10
 )
 
-// node is a part of a parameter's name, and what the parameters of that name
-// mean. A.1.B=x makes three nodes, of which the last has the text x.
+// node is one dot-separated part of a parameter name in the parameter tree. For example, A.1.B=x creates three nodes,
+// the last of which has the text x.
 type node struct {
 	form    *Form
 	name    []byte
 	text    []byte
 	hasText bool
-	child   int32 // index of the first one inside; 0 for none
-	next    int32 // index of the next one beside; 0 for none
+	child   int32 // index of the first child; 0 for none
+	next    int32 // index of the next sibling; 0 for none
 }
 
-// Form is the parameters of a request as a tree. It may be used again for
-// another request; what was read from it with Bytes is invalid then.
+// Form holds the parameters of a request as a tree. It can be reused for another request, which invalidates slices
+// returned by Bytes.
 type Form struct {
 	nodes   []node
 	pairs   int
-	scratch []byte // of what was escaped
+	scratch []byte // buffer for names and values that needed unescaping
 	err     error  // the first type error
-	none    node   // stands for a structure that is not there
+	none    node   // empty node that stands in for a missing structure
 
-	// index finds a node in constant time. Only a bulk request, with its long lists, has one.
+	// index finds a node in constant time. It is built only for bulk requests, which have long lists.
 	index map[edge]int32
 }
 
@@ -60,14 +57,14 @@ type edge struct {
 	name   string
 }
 
-// The errors of Add. Their texts are for the client.
+// Errors returned by Add. Their messages are sent to the client.
 const (
 	errEscape   = wire.ReadError("The query string is malformed.")
 	errEncoding = wire.ReadError("The request is not valid UTF-8.")
 	errTooMany  = wire.ReadError("The request has too many parameters.")
 )
 
-// Reset forgets all parameters.
+// Reset removes all parameters.
 func (f *Form) Reset() {
 	f.nodes = append(f.nodes[:0], node{form: f})
 	f.scratch = f.scratch[:0]
@@ -75,19 +72,19 @@ func (f *Form) Reset() {
 	f.none.form = f
 }
 
-// ResetBulk is Reset for a request that may have very many parameters.
+// ResetBulk is like Reset, but prepares for a request that may have very many parameters.
 func (f *Form) ResetBulk() {
 	f.Reset()
 	f.index = map[edge]int32{}
 }
 
-// Size is the memory of the parsed parameters in bytes, without their texts.
+// Size returns the bytes of memory used by the parsed parameters, excluding their text.
 func (f *Form) Size() int {
 	const indexEntry = 64
 	return len(f.nodes)*int(unsafe.Sizeof(node{})) + len(f.index)*indexEntry
 }
 
-// Release drops what refers to the request, and buffers that grew large.
+// Release drops all references to the request and frees buffers that have grown large.
 func (f *Form) Release() {
 	clear(f.nodes)
 	f.nodes, f.index = f.nodes[:0], nil
@@ -99,10 +96,9 @@ func (f *Form) Release() {
 	}
 }
 
-// Add reads parameters in the form of a query string. Of a repeated parameter
-// the first one counts. The form refers to query until the next Reset. The
-// error's text may be shown to the client; after one, the form has those
-// parameters that can be read, which tell what the client has asked for.
+// Add parses a query string into the form. If a parameter is repeated, the first value wins. The form references query
+// until the next Reset. The error message may be shown to the client. After an error the form still holds the
+// parameters that could be parsed, so the caller can see what the client requested.
 func (f *Form) Add(query []byte) (unreadable error) {
 	for len(query) > 0 {
 		var pair []byte
@@ -136,8 +132,7 @@ func (f *Form) addPair(pair []byte) error {
 	return nil
 }
 
-// decode undoes the escapes of a name or a text, which is returned as it is if
-// it has none.
+// decode unescapes a parameter name or value. It returns s itself if s has no escapes.
 func (f *Form) decode(s []byte) ([]byte, error) {
 	n := bytes.IndexAny(s, "%+")
 	if n < 0 {
@@ -170,8 +165,7 @@ func (f *Form) decode(s []byte) ([]byte, error) {
 	return decoded, nil
 }
 
-// unhex is one more than the value of a hexadecimal digit, and 0 for what is
-// none.
+// unhex maps a hexadecimal digit to its value plus one, and any other byte to 0.
 var unhex = func() (table [256]byte) {
 	for i, c := range []byte("0123456789abcdef") {
 		table[c] = byte(i) + 1
@@ -180,7 +174,7 @@ var unhex = func() (table [256]byte) {
 	return table
 }()
 
-// insert adds a parameter to the tree, unless it is there.
+// insert adds a parameter to the tree, unless the parameter already has a value.
 func (f *Form) insert(name, text []byte) {
 	at := int32(0)
 	for part := 1; ; part++ {
@@ -200,8 +194,7 @@ func (f *Form) insert(name, text []byte) {
 	}
 }
 
-// inside returns the node of that name inside another, and makes it first if
-// there is none.
+// inside returns the index of the child of parent with the given name, creating the child if necessary.
 func (f *Form) inside(parent int32, name []byte) int32 {
 	if f.index != nil {
 		return f.insideIndexed(parent, name)
@@ -223,7 +216,7 @@ func (f *Form) inside(parent int32, name []byte) int32 {
 	return i
 }
 
-// insideIndexed is inside for a bulk request. It puts a new node before its siblings, whose order has no meaning.
+// insideIndexed implements inside for bulk requests. It prepends new nodes, since sibling order does not matter.
 func (f *Form) insideIndexed(parent int32, name []byte) int32 {
 	i, ok := f.index[edge{parent, string(name)}]
 	if !ok {
@@ -234,10 +227,10 @@ func (f *Form) insideIndexed(parent int32, name []byte) int32 {
 	return i
 }
 
-// Root returns the request itself. It is valid until the next Add.
+// Root returns the top-level structure of the request. It is valid until the next Add.
 func (f *Form) Root() wire.Input { return &f.nodes[0] }
 
-// member returns the node of that name inside n, nil if there is none.
+// member returns the child of n with the given name, or nil if there is none.
 func (n *node) member(name string) *node {
 	nodes := n.form.nodes
 	for i := n.child; i != 0; i = nodes[i].next {
@@ -248,19 +241,18 @@ func (n *node) member(name string) *node {
 	return nil
 }
 
-// indexed is an element of a list.
+// indexed is a list element together with its number in the request.
 type indexed struct {
 	index uint64
 	node  *node
 }
 
-// elements returns the elements of the flattened list of that name, in the
-// order of their numbers, however large those are: A.1=x, A.5=y has two. Without
-// numbers, A=x and A.Name=x stand for A.1 (the latter is in the examples of the
-// SQS developer guide), and A= for a list of none. It reports false if there is
-// no such list, and fails at what is neither: A.0=x, or both ways at once.
-// If inner is not empty the elements are A.inner.1 and so on; those of a flattened
-// list are taken, too.
+// elements returns the elements of the named flattened list, sorted by number. Numbers may have gaps: A.1=x, A.5=y has
+// two elements. The unnumbered forms A=x and A.Name=x mean A.1 (the latter appears in the examples of the SQS developer
+// guide), and A= is an empty list. It returns false if the list is absent. It also records an error for an invalid
+// number, as in A.0=x, or for a mix of numbered and unnumbered elements.
+//
+// If inner is not empty, the elements are named A.inner.1 and so on, but the flattened form is accepted too.
 func (n *node) elements(name, inner string) ([]*node, bool) {
 	list := n.member(name)
 	if list == nil {

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/httpapi/wire"
 )
 
-// The type errors, in the words of the JSON protocol.
+// Type errors, worded as in the JSON protocol.
 const (
 	errBlob      = wire.ReadError("Invalid base64 encoding.")
 	errInt       = wire.ReadError("STRING_VALUE can not be converted to an Integer")
@@ -17,7 +17,7 @@ const (
 	errStructure = wire.ReadError("Start of structure or map found where not expected.")
 )
 
-// fail notes the first type error of the request.
+// fail records err unless the request already has a type error.
 func (n *node) fail(err error) {
 	if n.form.err == nil {
 		n.form.err = err
@@ -75,8 +75,8 @@ func (n *node) Blob(name string) ([]byte, bool) {
 	return blob, true
 }
 
-// spelling is the name that a member has in this request. An old SDK with a model that was made
-// for JSON lacks the names of Query, and sends MessageAttributes.1.key for MessageAttribute.1.Name.
+// spelling returns whichever of a member's two names this request uses. An old SDK with a model generated for the JSON
+// protocol lacks the Query names, and sends MessageAttributes.1.key instead of MessageAttribute.1.Name.
 func (n *node) spelling(name, other string) string {
 	if other == "" || n.member(name) != nil {
 		return name
@@ -108,8 +108,7 @@ func (n *node) Structs(l wire.List) ([]wire.Input, bool) {
 	return inputs, ok
 }
 
-// TextMap implements wire.Input. Of a repeated key the first value counts, as
-// with parameters.
+// TextMap implements wire.Input. If a key is repeated, the first value wins, as with parameters.
 func (n *node) TextMap(m wire.Map) ([]wire.Pair, bool) {
 	elements, ok := n.elements(n.spelling(m.Query, m.JSON), m.Entry)
 	var pairs []wire.Pair

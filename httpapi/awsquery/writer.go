@@ -21,11 +21,11 @@ const header = `<?xml version="1.0"?>`
 // Writer builds one response. It is a wire.Output.
 type Writer struct {
 	buf   []byte
-	start int // where the result's content begins
+	start int // offset in buf at which the result's content begins
 }
 
-// Begin starts the response to an action, to be appended to buf. namespace is
-// that of the service; result says that the action has output.
+// Begin starts the response to an action, appending to buf. namespace is the service's XML namespace, and result
+// indicates whether the action has output.
 func (w *Writer) Begin(buf []byte, action, namespace string, result bool) {
 	w.buf = append(buf, header...)
 	w.buf = append(append(append(w.buf, '<'), action...), `Response xmlns="`...)
@@ -36,8 +36,8 @@ func (w *Writer) Begin(buf []byte, action, namespace string, result bool) {
 	w.start = len(w.buf)
 }
 
-// End finishes what Begin began, with the same action and result, and returns
-// the buffer. The Writer forgets it.
+// End finishes the response and returns the buffer, which the Writer no longer references. action and result must match
+// the call to Begin.
 func (w *Writer) End(action, requestID string, result bool) []byte {
 	switch {
 	case result && len(w.buf) == w.start:
@@ -52,16 +52,16 @@ func (w *Writer) End(action, requestID string, result bool) []byte {
 	return buf
 }
 
-// Fault is an error answer.
+// Fault is an error response.
 type Fault struct {
 	Code      string
 	Message   string
-	Sender    bool // the client's fault
+	Sender    bool // true if the client caused the error
 	RequestID string
-	Detail    bool // there is an element for details, as in SQS
+	Detail    bool // include an empty Detail element, as SQS does
 }
 
-// Party is whose fault it is.
+// Party returns the AWS name for the side that caused an error.
 func Party(sender bool) string {
 	if sender {
 		return "Sender"
@@ -69,7 +69,7 @@ func Party(sender bool) string {
 	return "Receiver"
 }
 
-// AppendFault appends an error document. namespace is that of the service.
+// AppendFault appends an error document. namespace is the service's XML namespace.
 func AppendFault(buf []byte, namespace string, f Fault) []byte {
 	buf = append(append(append(buf, header...), `<ErrorResponse xmlns="`...), namespace...)
 	buf = append(append(append(buf, `"><Error><Type>`...), Party(f.Sender)...), `</Type><Code>`...)
@@ -139,8 +139,7 @@ func (w *Writer) UUID(name string, id [16]byte) {
 	w.close(name)
 }
 
-// element is the name of one element of a list; around it, unless the list is
-// flattened, is its own name.
+// element returns the XML tag of one list or map element: inner, or name if the collection is flattened.
 func element(name, inner string) string {
 	if inner != "" {
 		return inner
@@ -148,7 +147,7 @@ func element(name, inner string) string {
 	return name
 }
 
-// openAround opens a list or map; there is nothing around flattened elements.
+// openAround opens the tag that encloses a list or map. A flattened collection has no such tag.
 func (w *Writer) openAround(name, inner string) {
 	if inner != "" {
 		w.open(name)
@@ -219,10 +218,9 @@ func (w *Writer) CloseEntry(m wire.Map) {
 // CloseMap implements wire.Output.
 func (w *Writer) CloseMap(m wire.Map) { w.closeAround(m.Query, m.Entry) }
 
-// AppendText appends s as the content of an XML element. A carriage return is
-// escaped, since a parser would make a line feed of it and the MD5 of the body
-// would not fit (AWS recording test_message_with_carriage_return). What no XML
-// document may hold, not even escaped, becomes U+FFFD.
+// AppendText appends s as the content of an XML element. A carriage return is escaped, because a parser would turn it
+// into a line feed and the body's MD5 would no longer match (AWS recording test_message_with_carriage_return).
+// Characters that XML forbids even when escaped are replaced with U+FFFD.
 func AppendText(dst []byte, s string) []byte {
 	if !utf8.ValidString(s) {
 		s = strings.ToValidUTF8(s, "\uFFFD")
@@ -240,8 +238,7 @@ func AppendText(dst []byte, s string) []byte {
 	return append(dst, s[from:]...)
 }
 
-// appendBytes is AppendText for long texts, which it looks at eight bytes at a
-// time.
+// appendBytes is like AppendText, but scans eight bytes at a time, which suits long text.
 func appendBytes(dst, s []byte) []byte {
 	if !utf8.Valid(s) {
 		s = bytes.ToValidUTF8(s, []byte("\uFFFD"))
@@ -258,7 +255,7 @@ func appendBytes(dst, s []byte) []byte {
 	}
 }
 
-// plainLength returns how many bytes of s stand for themselves.
+// plainLength returns the length of the prefix of s that contains no byte marked in the special table.
 func plainLength(s []byte) int {
 	n := 0
 	for n < len(s) {
@@ -275,17 +272,16 @@ func plainLength(s []byte) int {
 	return n
 }
 
-// plainWord reports whether none of eight bytes is special; it may be false
-// though none is.
+// plainWord reports whether none of the eight bytes in w needs escaping. It may give false negatives.
 func plainWord(w uint64) bool {
 	const ones, tops = 0x0101010101010101, 0x8080808080808080
 	angle := (w | ones*2) ^ ones*'>' // < and > differ in one bit
-	quote := (w | ones*4) ^ ones*'&' // " and & as well
+	quote := (w | ones*4) ^ ones*'&' // " and & also differ in one bit
 	last := w ^ ones*0xEF
 	return ((angle-ones)&^angle|(quote-ones)&^quote|(last-ones)&^last|(w-ones*' ')&^w)&tops == 0
 }
 
-// special has the bytes at which escapeOf must look.
+// special marks the bytes that may need escaping and must be passed to escapeOf.
 var special = func() (table [256]bool) {
 	for c := range byte(' ') {
 		table[c] = c != '\t' && c != '\n'
@@ -293,12 +289,12 @@ var special = func() (table [256]bool) {
 	for _, c := range []byte(`&<>"`) {
 		table[c] = true
 	}
-	table[0xEF] = true // U+FFFE and U+FFFF begin with it
+	table[0xEF] = true // first byte of U+FFFE and U+FFFF, which XML forbids
 	return table
 }()
 
-// escapeOf returns what the special character that s begins with is written as,
-// and how many bytes it has.
+// escapeOf returns the XML text to write for the special character at the start of s, and that character's length in
+// bytes.
 func escapeOf[T string | []byte](s T) (string, int) {
 	switch c := s[0]; {
 	case c == '&':

@@ -20,23 +20,23 @@ func alarmPath(account, name string) string {
 // alarmRow is an alarm in a table, or on its own page.
 type alarmRow struct {
 	cloudwatchadmin.Alarm
-	Key string // identifies it in polls
+	Key string // identifies the row in live updates
 }
 
-// newAlarmRow returns a row whose key changes with the alarm, so that a poll renews the row.
+// newAlarmRow returns a row whose key is a hash of the alarm, so that polling refreshes the row when it changes.
 func newAlarmRow(a cloudwatchadmin.Alarm) alarmRow {
 	return alarmRow{a, fmt.Sprintf("%.6x", sha256.Sum256(fmt.Append(nil, a)))}
 }
 
-// Path is that of the alarm's page.
+// Path returns the path of the alarm's page.
 func (a alarmRow) Path() string { return alarmPath(a.Account, a.Name) }
 
-// Tone is the class of the state's badge.
+// Tone returns the CSS class of the badge that shows the alarm's state.
 func (a alarmRow) Tone() string {
 	return map[cloudwatch.StateValue]string{cloudwatch.StateAlarm: "critical", cloudwatch.StateOK: "good"}[a.State]
 }
 
-// alarmsPage lists the alarms. A port without their service has none.
+// alarmsPage lists the alarms. The list is empty if the admin port has no CloudWatch service.
 func alarmsPage(v *request) error {
 	page := struct {
 		cloudwatchadmin.AlarmList
@@ -70,13 +70,14 @@ func alarmPage(v *request) error {
 	})
 }
 
-// alarmCard has the alarms on a queue or topic.
+// alarmCard is the page section that lists the alarms on a queue or topic.
 type alarmCard struct {
 	Rows []alarmRow
-	More string // the path of the whole list, if it is longer
+	More string // path of the full list; set only if Rows is incomplete
 }
 
-// alarmsOn also adds the alarms' states to the live values. It finds none if the visitor may not list alarms.
+// alarmsOn returns the alarms on a queue or topic and adds their states to the live values in cells. It returns no
+// alarms if the user may not list them.
 func (v *request) alarmsOn(kind, account, name string, cells map[string]string) (card alarmCard, err error) {
 	path := "/alarms" + viewQuery{"account": account, kind: name}.With()
 	if v.may(http.MethodGet, path) != nil {

@@ -8,13 +8,14 @@ import (
 	"holdfast.internal/internal/httpapi/awsclient"
 )
 
-// api runs SQS and SNS actions as the visitor.
+// api calls SQS and SNS actions as the signed-in user.
 type api struct {
 	*awsclient.Clients
 	lastStatus int
 }
 
-// api returns clients for an account. Changes go through resourceForm.serve, which checks the method and the mode.
+// api returns SQS and SNS clients for an account. Changes must go through resourceForm.serve, which checks the HTTP
+// method and the console mode.
 func (v *request) api(account string) *api {
 	a := &api{}
 	a.Clients = awsclient.New(v.session.Caller.ARNs(), account, !v.session.Caller.QueuePoliciesEnforced, func(r *http.Request) (*http.Response, error) {
@@ -27,7 +28,7 @@ func (v *request) api(account string) *api {
 	return a
 }
 
-// routeError gives the error of an action the status of the last response.
+// routeError converts the error from an AWS action into a RouteError with the HTTP status of the last response.
 func (a *api) routeError(err error) *admin.RouteError {
 	if own, ok := errors.AsType[*admin.RouteError](err); ok {
 		return own
@@ -36,7 +37,8 @@ func (a *api) routeError(err error) *admin.RouteError {
 	return &admin.RouteError{Status: status, Text: awsclient.Cause(err).Error(), OutcomeUnknown: status >= http.StatusInternalServerError}
 }
 
-// mayCall returns why the visitor cannot run an action on a queue or topic, or nil. The name is empty for a new one.
+// mayCall returns nil if the user may call an action on a queue or topic, and otherwise the reason why not. name is
+// empty for a resource that is about to be created.
 func (v *request) mayCall(action, account, name string) error {
 	if v.server.Mode != Full {
 		return errReadOnly

@@ -15,14 +15,14 @@ import (
 
 const busesEvery = 5 * time.Second
 
-// busRef names an event bus. The name is in the query of its pages, because ".." is a valid one.
+// busRef identifies an event bus. Its pages take the name in the query, not the path, because ".." is a valid bus name.
 type busRef struct{ Account, Name string }
 
 func (v *request) busRef() busRef {
 	return busRef{v.request.FormValue("account"), v.request.FormValue("name")}
 }
 
-// Page is the path of the page /bus, or of one below it. The parameters are names and values in turn.
+// Page returns the URL of /bus, or of a page below it, for this bus. parameters alternates names and values.
 func (b busRef) Page(below string, parameters ...any) string {
 	return "/bus" + below + viewQuery{"account": b.Account, "name": b.Name}.With(parameters...)
 }
@@ -31,7 +31,7 @@ func (b busRef) route(below string, query viewQuery, parameters ...any) string {
 	return pathOf("rules", b.Account) + below + query.With(append(parameters, "bus", b.Name)...)
 }
 
-// rulePath is the page of a bus, filtered to a rule if the name has the form BUS/RULE.
+// rulePath returns the URL of a bus's page, filtered to one rule if name has the form BUS/RULE.
 func rulePath(account, name string) string {
 	bus, rule, _ := strings.Cut(name, "/")
 	return busRef{account, bus}.Page("", "prefix", rule)
@@ -63,12 +63,12 @@ func patternLines(pattern string) (lines []string) {
 	return lines
 }
 
-// liveCells is embedded in the dot of a page that has live values.
+// liveCells is embedded in the template data of a page with live values, which the browser refreshes by polling.
 type liveCells struct{ live }
 
 func newLiveCells() liveCells { return liveCells{live{Cells: map[string]string{}, Rows: []string{}}} }
 
-// Cell is a live value of the page.
+// Cell returns the live (polled) value with the given key.
 func (c liveCells) Cell(keyParts ...string) liveCell { return cellOf(c.Cells, keyParts...) }
 
 func (c liveCells) values() live { return c.live }
@@ -80,7 +80,7 @@ func busCells(b eventsadmin.Bus) map[string]string {
 	}
 }
 
-// busesPage lists the event buses. A port without their service has none.
+// busesPage lists the event buses. The list is empty if the admin port has no EventBridge service.
 func busesPage(v *request) error {
 	page := struct {
 		eventsadmin.BusList
@@ -143,7 +143,8 @@ func (v *request) targetFindings(query viewQuery, about func(trouble.Subject) bo
 	return urgent, advice, err
 }
 
-// busMatchPage responds to its form with a page, and no redirect: an event has no place in a URL.
+// busMatchPage runs a dry run of an event against a bus's rules. It responds to the POST with a page instead of a
+// redirect, because the event does not belong in a URL.
 func busMatchPage(v *request) error {
 	page := struct {
 		Ref     busRef

@@ -8,14 +8,14 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// clusterData is the dot of cluster.html.
+// clusterData is the template data for cluster.html.
 type clusterData struct {
 	admin.Cluster
 	Findings   []findingRow
 	Settings   map[string]string
-	Overrides  map[string]string // by setting: its effective value, where that differs
-	NoSettings string            // why they are not shown
-	Admin      string            // the address of the port, for commands
+	Overrides  map[string]string // effective values that differ from the configured ones, by setting name
+	NoSettings string            // why the settings cannot be shown
+	Admin      string            // address of the admin port, for the CLI commands on the page
 
 	nowMS int64
 	cells map[string]string
@@ -27,7 +27,7 @@ func clusterPage(v *request) error {
 		return err
 	}
 	c.Findings = v.findingRows(c.Cluster.Findings)
-	err := v.may(http.MethodGet, "/settings") // a denial would go to the audit log
+	err := v.may(http.MethodGet, "/settings") // check first, because a denied call would be audit-logged
 	if err == nil {
 		err = v.get("/settings", &c.Settings)
 	}
@@ -42,15 +42,15 @@ func clusterPage(v *request) error {
 	})
 }
 
-// Cell is a live value by the parts of its key.
+// Cell returns the live (polled) value with the given key.
 func (c *clusterData) Cell(key ...string) liveCell { return cellOf(c.cells, key...) }
 
-// DaysLeft counts whole ones, by cluster time.
+// DaysLeft returns the number of whole days, in cluster time, until a certificate expires.
 func (c *clusterData) DaysLeft(of admin.Certificate) int {
 	return int(of.NotAfter.Sub(utc(c.nowMS)) / (24 * time.Hour))
 }
 
-// StateKey changes with all that the page tells in words and not as a live number.
+// StateKey returns a key that changes whenever the page's static text would, so that polling detects the change.
 func (c *clusterData) StateKey() string {
 	state := []any{c.Restart, c.Self.Leader, c.Self.Format.Current}
 	for _, m := range c.Members {

@@ -1,15 +1,14 @@
-// Package console is the web pages of the admin port: html/template, a style sheet and one
-// script, all embedded. Pages work without the script, confirmations included.
+// Package console serves the web console on the admin port, using html/template, a style sheet and one script, all
+// embedded. Pages, including confirmations, work without the script.
 //
-// The package never sees the node. A page (pages.go) runs routes of package admin within the
-// process, as its visitor (visit.go). So there is one gate, one set of rules and one audit
-// log, and whatever a page shows or does is there for the command line too.
+// The package has no direct access to the node. A page (pages.go) calls the routes of package admin in process, as the
+// signed-in user (request.go). So authentication, authorization and audit logging are shared with the admin API, and
+// whatever a page shows or does is also available from the command line. The forms that create and edit resources
+// (form.go) call SQS and SNS actions the same way (aws.go).
 //
-// The forms that create and edit resources (form.go) call SQS and SNS actions the same way (aws.go).
+// A page passes a view to render (view.go). The script polls the same URL for the view's live values; the HTML
+// attributes that drive it are listed in static/console.js. All links are relative, because a proxy may have stripped a
+// path prefix.
 //
-// A page hands a view to render (view.go). The script polls the same URL for the view's live
-// values; the attributes by which it finds its work are listed in static/console.js. All links
-// are relative, since a proxy may have taken a prefix off the path.
-//
-// The face: New puts the console before an admin.Port. docs/console.md tells it for operators.
+// New is the entry point: it puts the console in front of an admin.Port. docs/console.md is the operator's guide.
 package console

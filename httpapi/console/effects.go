@@ -15,7 +15,7 @@ func attributeEffect(name, value string) string {
 	return ""
 }
 
-// AttributeEffect is attributeEffect for a queue, whose encryption depends on the nodes.
+// AttributeEffect extends attributeEffect for queues, whose effective encryption depends on how the nodes are run.
 func (d *queueView) AttributeEffect(name, value string) string {
 	switch {
 	case name == "SqsManagedSseEnabled" && value == "true" && !d.encryptedAtRest:

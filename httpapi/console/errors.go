@@ -15,7 +15,7 @@ func refusef(status int, format string, args ...any) error {
 	return &admin.RouteError{Status: status, Text: fmt.Sprintf(format, args...)}
 }
 
-// statusOf is 200 for nil, and 500 for an error that is no refusal.
+// statusOf returns the HTTP status for err: 200 for nil, the status of a RouteError, and 500 otherwise.
 func statusOf(err error) int {
 	if err == nil {
 		return http.StatusOK
@@ -26,7 +26,7 @@ func statusOf(err error) int {
 	return http.StatusInternalServerError
 }
 
-// noSuchPage forgives a slash at the end.
+// noSuchPage handles unknown paths. A GET with a trailing slash is redirected to the path without it.
 func noSuchPage(v *request) error {
 	if path, ok := strings.CutSuffix(v.path(), "/"); ok && v.request.Method == http.MethodGet {
 		return v.redirect(path)
@@ -34,13 +34,14 @@ func noSuchPage(v *request) error {
 	return errNoPage
 }
 
-// failure is the dot of error.html.
+// failure is the template data for error.html.
 type failure struct {
 	admin.RouteError
-	QueuePath string // may be empty
+	QueuePath string // link back to the queue's page; may be empty
 }
 
-// queueToReturnTo is the page of the queue that the visit is about, unless that would fail likewise.
+// queueToReturnTo returns the path of the queue that the request concerns, for the error page to link to. It returns ""
+// if there is no such queue or if its page would fail with the same status.
 func (v *request) queueToReturnTo(status int) string {
 	switch status {
 	case http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound:
@@ -52,7 +53,7 @@ func (v *request) queueToReturnTo(status int) string {
 	return ""
 }
 
-// fail shows an error.
+// fail responds with an error page, or with a JSON error if the request is a poll.
 func (v *request) fail(err error) {
 	refusal, ok := errors.AsType[*admin.RouteError](err)
 	if !ok {

@@ -10,11 +10,11 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// findingsPage has what the overview leaves out: advice, and trouble beyond its first screens.
+// findingsPage lists what the overview omits: recommendations, and the findings beyond the overview's limit.
 func findingsPage(v *request) error {
 	only, title, limit := "trouble", "Findings", admin.MaxFindings
 	if v.request.FormValue("only") == "advice" {
-		only, title, limit = "advice", "Recommendations", 100 // nearly every queue may have some
+		only, title, limit = "advice", "Recommendations", 100 // lower limit, since nearly every queue may have advice
 	}
 	var found trouble.Selection
 	if err := v.get(fmt.Sprintf("/trouble?nodes=false&cluster=true&only=%s&limit=%d", only, limit), &found); err != nil {
@@ -28,7 +28,7 @@ func findingsPage(v *request) error {
 	return v.render(view{Template: "findings.html", Title: title, Section: "overview", Crumbs: []crumb{{"Overview", "/"}}, Data: data})
 }
 
-// subjectPath is the page of what a finding is about.
+// subjectPath returns the path of the page for a finding's subject.
 func subjectPath(s trouble.Subject) string {
 	switch {
 	case s.Type == trouble.QueueSubject:
@@ -51,8 +51,8 @@ func subjectPath(s trouble.Subject) string {
 type findingRow struct {
 	trouble.Finding
 	Age string
-	Key string  // identifies the row in polls; empty if it is not updated
-	Fix *action // nil unless the console can fix the problem for this visitor
+	Key string  // identifies the row in live updates; empty if the row is static
+	Fix *action // nil unless this user can fix the problem in the console
 }
 
 func (v *request) findingRows(findings []trouble.Finding) []findingRow {

@@ -18,7 +18,7 @@ const (
 	numberField   = "number"
 	checkboxField = "checkbox"
 	choiceField   = "choice"
-	documentField = "document" // JSON
+	documentField = "document" // a JSON document
 	queueField    = "queue"    // text, with the account's queues as suggestions
 )
 
@@ -31,7 +31,7 @@ type field struct {
 	Min, Max          int
 	Required          bool
 	ReadOnly          bool
-	Parameter         bool // the name is not that of an AWS attribute
+	Parameter         bool // true if Name is not the name of an AWS attribute
 }
 
 type choice struct{ Value, Label string }
@@ -39,16 +39,16 @@ type choice struct{ Value, Label string }
 type fieldGroup struct {
 	Legend string
 	Fields []field
-	FIFO   bool // it applies only to FIFO queues or topics
-	Folded bool // it is collapsed unless a field has a value
+	FIFO   bool // the group applies only to FIFO queues or topics
+	Folded bool // the group is collapsed unless a field has a non-default value
 }
 
-// resourceForm creates or edits a queue, topic or subscription. It is the dot of form.html.
+// resourceForm creates or edits a queue, topic or subscription. It is the template data for form.html.
 //
-// The page carries each field's original value beside it. A submission sends only the fields that differ,
-// so it does not undo what someone else changed while the page was open.
+// The page carries each field's original value beside it. A submission sends only the fields that differ, so it does
+// not undo what someone else changed while the page was open.
 type resourceForm struct {
-	Title, Submit, Cancel string // Cancel is a path
+	Title, Submit, Cancel string // Cancel is the path that the cancel button links to
 	Account               string
 	Groups                []fieldGroup
 	Values, Original      map[string]string
@@ -57,7 +57,7 @@ type resourceForm struct {
 
 	Denied  error
 	Problem *admin.RouteError
-	Applied []string // the changes that were made before the problem
+	Applied []string // changes that succeeded before Problem occurred
 
 	frame view
 }
@@ -80,7 +80,7 @@ func (f *resourceForm) load(v *request, current map[string]string) {
 	}
 }
 
-// shown is a stored value as the form displays it.
+// shown formats a stored value for display in the form.
 func (f *field) shown(value string) string {
 	var indented bytes.Buffer
 	if f.Kind == documentField && json.Indent(&indented, []byte(value), "", "  ") == nil {
@@ -89,8 +89,8 @@ func (f *field) shown(value string) string {
 	return value
 }
 
-// stored is the inverse of shown. It also hides what browsers change by themselves: they drop line breaks from
-// single-line inputs and omit unchecked boxes.
+// stored is the inverse of shown. It also normalizes away the changes that browsers make by themselves: they drop line
+// breaks from single-line inputs and omit unchecked boxes.
 func (f *field) stored(value string) string {
 	switch f.Kind {
 	case checkboxField:
@@ -138,7 +138,7 @@ func (f *resourceForm) Open(group fieldGroup) bool {
 	})
 }
 
-// formInput is the dot of the template "field".
+// formInput is the data for the template "field".
 type formInput struct {
 	field
 	Value, Original string
@@ -149,9 +149,9 @@ func (f *resourceForm) Input(of field) formInput {
 	return formInput{of, f.Values[of.Name], f.Original[of.Name]}
 }
 
-// serve shows the form, or submits it. Save returns the path to redirect to.
+// serve shows the form or, for a POST, submits it. save applies the changes and returns the path to redirect to.
 func (f *resourceForm) serve(v *request, save func(*api) (string, error)) error {
-	if v.request.Method == http.MethodPost { // only a POST has had its origin checked
+	if v.request.Method == http.MethodPost { // only POST requests have passed the origin (CSRF) check
 		next, problem := f.submit(v, save)
 		if problem == nil {
 			return v.redirect(next)

@@ -10,9 +10,9 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// creation is what the forms that create a queue and a topic have in common.
+// creation holds the parameters of the shared form that creates a queue or a topic.
 type creation struct {
-	noun, section, action string // "queue", "queues", "sqs:CreateQueue"
+	noun, section, action string // for example "queue", "queues", "sqs:CreateQueue"
 	maxName               int
 }
 
@@ -21,7 +21,7 @@ var (
 	topicCreation = creation{"topic", "topics", "sns:CreateTopic", 256}
 )
 
-// button leads to the form. It passes on the account that a list is filtered by.
+// button returns the button that opens the creation form, preserving the current list's account filter.
 func (c creation) button(v *request) action {
 	query := v.viewQuery("account")
 	denied := v.mayCall(c.action, cmp.Or(query["account"], v.session.Caller.Account), "")
@@ -53,8 +53,9 @@ func (c creation) form(v *request, groups []fieldGroup) *resourceForm {
 	return f
 }
 
-// check returns the name and type from a submitted form. The API accepts the name of a queue or topic that exists, so
-// that is rejected here, unless it was created after the form was opened: then this is the second half of a double click.
+// check validates a submitted form and returns the name and type. The API accepts the name of an existing queue or
+// topic, so check rejects it, unless the resource was created after the form was opened, which indicates a double
+// click.
 func (c creation) check(v *request, f *resourceForm) (name string, fifo bool, err error) {
 	name, fifo = f.value("Name"), f.value("Type") == "fifo"
 	switch {
@@ -68,7 +69,7 @@ func (c creation) check(v *request, f *resourceForm) (name string, fifo bool, er
 	var existing struct {
 		CreatedMS int64 `json:"created_ms"`
 	}
-	opened, _ := strconv.ParseInt(f.Hidden["opened"], 10, 64) // with 0, the API alone decides
+	opened, _ := strconv.ParseInt(f.Hidden["opened"], 10, 64) // 0 if invalid, which skips the existence check below
 	route := pathOf(c.section, f.Account, name)
 	if v.may(http.MethodGet, route) == nil && v.get(route, &existing) == nil && existing.CreatedMS <= opened {
 		return "", false, refusef(http.StatusConflict, "a %s named %s already exists", c.noun, name)

@@ -113,7 +113,8 @@ func editQueue(v *request) error {
 		current["DeadLetterQueue"], current["MaxReceiveCount"] = parseQueueRef(queue.DeadLetterQueue).Name, redrive.MaxReceiveCount.String()
 	}
 	f.load(v, current)
-	// These two fields are saved as one attribute, so an untouched one must not restore its value from when the page was loaded.
+	// These two fields are saved together as RedrivePolicy. Refresh a field that the user did not edit, so that saving
+	// does not restore its value from when the page was loaded.
 	for _, name := range []string{"DeadLetterQueue", "MaxReceiveCount"} {
 		if !f.changed(name) && (name == "DeadLetterQueue" || current[name] != "") {
 			f.Values[name], f.Original[name] = current[name], current[name]
@@ -146,7 +147,7 @@ func changedQueueAttributes(a *api, f *resourceForm, fifo bool) map[string]strin
 	return attributes
 }
 
-// queueARN accepts the name of a queue or its ARN.
+// queueARN returns the ARN of a queue given by name or by ARN.
 func (a *api) queueARN(queue string) string {
 	if strings.HasPrefix(queue, "arn:") {
 		return queue
@@ -160,7 +161,7 @@ func (a *api) queueName(queueARN string) (string, bool) {
 	return arn.Resource, a.IsQueue(queueARN, arn.Resource)
 }
 
-// jsonObject encodes names and values, given in turn.
+// jsonObject encodes alternating names and values as a JSON object.
 func jsonObject(members ...string) string {
 	object := map[string]string{}
 	for pair := range slices.Chunk(members, 2) {

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// savedTitles has the outcomes of a resourceForm.
+// savedTitles maps each outcome of a resourceForm to the title of its confirmation page.
 var savedTitles = map[string]string{
 	"queue-created": "Queue created", "queue-updated": "Queue updated", "topic-created": "Topic created", "topic-updated": "Topic updated",
 	"subscription-created": "Subscription created", "subscription-pending": "Subscription created", "subscription-updated": "Subscription updated",
@@ -15,8 +15,8 @@ var savedTitles = map[string]string{
 
 func savedPath(resource, kind string) string { return resource + "/saved?what=" + kind }
 
-// savedPage reads no state, because the node that serves it may not have applied the change yet. Like outcomePage,
-// it accepts no free text from its URL.
+// savedPage confirms that a form was saved. It reads no state, because the serving node may not have applied the change
+// yet. Like outcomePage, it displays no free text from its URL, which anyone can craft.
 func savedPage(v *request) error {
 	account, name, kind := v.request.PathValue("account"), v.request.PathValue("name"), v.request.FormValue("what")
 	title := savedTitles[kind]

@@ -106,7 +106,7 @@ func editSubscription(v *request) error {
 		Denied: v.mayCall("sns:SetSubscriptionAttributes", t.Account, t.Name),
 		Groups: subscriptionGroups(fixedEndpointFields), frame: t.subview("", "Edit subscription", nil),
 	}
-	var current map[string]string // a submitted form has all values, and must not be lost to a failed read
+	var current map[string]string // not read on POST: the form has all values, and a failed read would lose them
 	if v.request.Method != http.MethodPost {
 		if current, err = v.subscriptionValues(t.Account, arn); err != nil {
 			return err
@@ -128,7 +128,7 @@ func editSubscription(v *request) error {
 				continue
 			}
 			input := &awssns.SetSubscriptionAttributesInput{SubscriptionArn: &arn, AttributeName: &name}
-			if value != "" { // no value resets the attribute
+			if value != "" { // omitting the value resets the attribute
 				input.AttributeValue = &value
 			}
 			if _, err := a.SNS.SetSubscriptionAttributes(v.request.Context(), input); err != nil {
@@ -144,8 +144,8 @@ func editSubscription(v *request) error {
 // attributes if needed. A policy in the wrong scope filters out messages that the subscription should receive.
 func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, error) {
 	const policy, scope = "FilterPolicy", "FilterPolicyScope"
-	// The scope comes first for nested keys, which only the body scope allows, and for a first policy: SNS keeps the
-	// scope of a removed policy, but does not report it.
+	// Set the scope first for nested keys, which only the MessageBody scope allows. Also set it first when there was no
+	// policy, because SNS keeps the scope of a removed policy but does not report it.
 	scopeFirst := attributes[scope] == "MessageBody" || f.Original[policy] == ""
 	if !scopeFirst || sns.EmptyFilterPolicy(attributes[policy]) {
 		return []string{policy, scope}, nil
@@ -155,7 +155,7 @@ func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, 
 	if attributes[scope] == "MessageBody" {
 		wanted = sns.MessageBodyScope
 	}
-	// An invalid policy must not leave the old one in the new scope.
+	// Validate the new policy now. If SNS rejected it later, the old policy would be left with the new scope.
 	_, err := sns.ParseFilterPolicy(attributes[policy], wanted)
 	if invalid, ok := errors.AsType[*sns.Error](err); ok {
 		return nil, refusef(http.StatusBadRequest, "%s", awsclient.WithoutPosition(words.SNS(invalid)))
@@ -163,7 +163,7 @@ func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, 
 	return []string{scope, policy}, nil
 }
 
-// subscriptionValues reads the values of the form's fields.
+// subscriptionValues reads a subscription's current attributes as values for the edit form.
 func (v *request) subscriptionValues(account, arn string) (map[string]string, error) {
 	a := v.api(account)
 	got, err := a.SNS.GetSubscriptionAttributes(v.request.Context(), &awssns.GetSubscriptionAttributesInput{SubscriptionArn: &arn})
@@ -177,7 +177,7 @@ func (v *request) subscriptionValues(account, arn string) (map[string]string, er
 	return got.Attributes, nil
 }
 
-// changedSubscriptionAttributes also prepares a newly chosen dead-letter queue.
+// changedSubscriptionAttributes returns the edited attributes and calls prepareQueue for a new dead-letter queue.
 func (v *request) changedSubscriptionAttributes(a *api, f *resourceForm, topicARN string) (map[string]string, error) {
 	attributes := f.changedAttributes(false)
 	if !f.changed("DeadLetterQueue") {
@@ -192,8 +192,8 @@ func (v *request) changedSubscriptionAttributes(a *api, f *resourceForm, topicAR
 	return attributes, v.prepareQueue(a, f, target, topicARN)
 }
 
-// prepareQueue checks that a queue exists, which SNS does not, and lets the topic send to it. It runs before the
-// subscription changes, so that no message is rejected in between.
+// prepareQueue checks that a queue exists, which SNS does not check, and allows the topic to send to it. It runs before
+// the subscription changes, so that no message is rejected in between.
 func (v *request) prepareQueue(a *api, f *resourceForm, queueARN, topicARN string) error {
 	name, own := a.queueName(queueARN)
 	if !own || f.value("AllowTopic") != "true" {

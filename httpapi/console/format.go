@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// integer takes one of any type, as templates hand them in.
+// integer converts a template argument of any integer type to int64.
 func integer(n any) int64 { return reflect.ValueOf(n).Convert(reflect.TypeFor[int64]()).Int() }
 
-// number is an integer with its thousands apart: 12,345.
+// number formats an integer with thousands separators: 12,345.
 func number(n any) string {
 	text := fmt.Sprintf("%d", n)
 	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
@@ -20,7 +20,7 @@ func number(n any) string {
 	return text
 }
 
-// plural is "1 message" or "2 messages".
+// plural formats a count with its noun: "1 message", "2 messages".
 func plural(n any, noun string) string {
 	if integer(n) == 1 {
 		return "1 " + noun
@@ -28,7 +28,7 @@ func plural(n any, noun string) string {
 	return number(n) + " " + noun + "s"
 }
 
-// rate has decimals only where they matter: 0.02, 1.5, 1,200.
+// rate formats a number, with decimals only if it is small: 0.02, 1.5, 1,200.
 func rate(perSecond float64) string {
 	if math.Abs(perSecond) < 10 {
 		return fmt.Sprintf("%.2g", math.Round(perSecond*100)/100)
@@ -36,7 +36,7 @@ func rate(perSecond float64) string {
 	return number(int64(math.Round(perSecond)))
 }
 
-// size is a number of bytes: 512 B, 1.5 KiB, 20 GiB.
+// size formats a number of bytes: 512 B, 1.5 KiB, 20 GiB.
 func size(bytes any) string {
 	value, units := float64(integer(bytes)), []string{"B", "KiB", "MiB", "GiB", "TiB"}
 	for value >= 1024 && len(units) > 1 {
@@ -45,7 +45,7 @@ func size(bytes any) string {
 	return rate(value) + " " + units[0]
 }
 
-// age is a span of milliseconds in its two largest units, rounded down: 45 s, 3 h 20 min.
+// age formats a duration in milliseconds using its two largest units, rounded down: 45 s, 3 h 20 min.
 func age(ms any) string {
 	const minute, hour, day = 60, 60 * 60, 24 * 60 * 60
 	switch s := max(0, integer(ms)/1000); {
@@ -69,5 +69,5 @@ func twoUnits(large int64, largeUnit string, small int64, smallUnit string) stri
 
 func utc(ms any) time.Time { return time.UnixMilli(integer(ms)).UTC() }
 
-// sentence ends the text of an error with a full stop. The style sheet gives it its capital.
+// sentence ends an error message with a period. The style sheet capitalizes the first letter.
 func sentence(text string) string { return strings.TrimSuffix(text, ".") + "." }

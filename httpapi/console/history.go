@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/httpapi/history"
 )
 
-// charts is the dot of the template "history", which picks metrics and names them.
+// charts is the data for the template "history", which selects and labels the metrics.
 type charts struct {
 	admin.History
 	Axis chart.Axis
@@ -18,7 +18,7 @@ type charts struct {
 type plot struct {
 	*charts
 	Title       string
-	Top, Middle string // of the scale
+	Top, Middle string // labels at the top and the middle of the y-axis
 	Lines       []plotLine
 	format      func(float64) string
 }
@@ -33,7 +33,7 @@ type plotRow struct {
 	Cells []string
 }
 
-// history reads the last hours of the queue or topic at a path, or of all queues for an empty path.
+// history loads the recent metrics of the queue or topic at path, or of all queues if path is empty.
 func (v *request) history(path string) (*charts, error) {
 	var c charts
 	if err := v.get(path+"/history", &c.History); err != nil {
@@ -45,7 +45,7 @@ func (v *request) history(path string) (*charts, error) {
 	return &c, nil
 }
 
-// latest is the most recent value of a metric that counts things.
+// latest formats the most recent value of an integer metric.
 func (c *charts) latest(metric string) string {
 	values := c.Metrics[metric]
 	if len(values) == 0 || values[len(values)-1] == nil {
@@ -54,23 +54,23 @@ func (c *charts) latest(metric string) string {
 	return number(int64(*values[len(values)-1]))
 }
 
-// Counts plots metrics, each followed by its label, that are numbers of things.
+// Counts returns a chart of metrics that are counts. metrics alternates metric names and labels.
 func (c *charts) Counts(title string, metrics ...string) plot {
 	return c.plot(title, metrics, rate, 1)
 }
 
-// Rates is Counts for numbers a second.
+// Rates is like Counts for per-second rates.
 func (c *charts) Rates(title string, metrics ...string) plot {
 	return c.plot(title, metrics, rate, 0.1)
 }
 
-// Ages is Counts for seconds.
+// Ages is like Counts for durations in seconds.
 func (c *charts) Ages(title string, metrics ...string) plot {
 	const minute, hour, day = 60, 60 * 60, 24 * 60 * 60
 	return c.plot(title, metrics, func(seconds float64) string { return age(int64(seconds) * 1000) }, 1, minute, hour, day)
 }
 
-// plot scales in the largest of the units that the values exceed.
+// plot builds a chart whose y-axis uses the largest of units that the highest value exceeds.
 func (c *charts) plot(title string, metrics []string, format func(float64) string, units ...float64) plot {
 	p, highest := plot{charts: c, Title: title, format: format}, 0.0
 	for pair := range slices.Chunk(metrics, 2) {
@@ -93,10 +93,10 @@ func (c *charts) plot(title string, metrics []string, format func(float64) strin
 	return p
 }
 
-// All makes a list, which a template cannot.
+// All collects its arguments into a slice, which a template cannot do by itself.
 func (*charts) All(plots ...plot) []plot { return plots }
 
-// Rows has the values of plots as a table, the newest first.
+// Rows returns the values of plots as table rows, newest first.
 func (c *charts) Rows(plots []plot) (rows []plotRow) {
 	for i, ms := range slices.Backward(c.TimesMS) {
 		row := plotRow{AtMS: ms}

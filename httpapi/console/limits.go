@@ -6,11 +6,11 @@ import (
 	"holdfast.internal/internal/httpapi/adminhttp"
 )
 
-// limited runs a page within the limits of its class.
+// limited wraps a page's handler in the admin port's concurrency limit for pages.
 func limited(p page) func(*request) error {
 	switch p.pattern {
-	case "GET /cluster", // small, and needed most when the node is overloaded
-		"GET /queues/{account}/{name}/tail/events": // a stream, which its route limits
+	case "GET /cluster", // exempt: small, and needed most when the node is overloaded
+		"GET /queues/{account}/{name}/tail/events": // exempt: a stream, which its admin route limits
 		return p.serve
 	}
 	return func(v *request) error {
@@ -23,12 +23,12 @@ func limited(p page) func(*request) error {
 	}
 }
 
-// maxPage is a last resort. Each part of a page has a limit that keeps it well below this.
+// maxPage limits the size of a rendered page as a last resort. The limits on each section keep pages far smaller.
 const maxPage = 16 << 20
 
 var errPageSize = refusef(http.StatusUnprocessableEntity, "the page is larger than %d MiB: use the CLI instead", maxPage>>20)
 
-// pageBuffer stops a template at maxPage bytes.
+// pageBuffer collects template output and fails once it would exceed maxPage bytes.
 type pageBuffer []byte
 
 func (b *pageBuffer) Write(p []byte) (int, error) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// pathOf is the path of a page or route, whatever its segments hold.
+// pathOf escapes the segments and joins them into the path of a page or admin route.
 func pathOf(segments ...string) string {
 	escaped := make([]string, len(segments))
 	for i, segment := range segments {
@@ -14,8 +14,8 @@ func pathOf(segments ...string) string {
 	return "/" + strings.Join(escaped, "/")
 }
 
-// relative is the link to a path from a page at some depth. It begins with a dot, so no
-// path can make it lead to another host.
+// relative returns a relative link to path from a page at the given depth. The link starts with a dot, so no path can
+// make it point to another host.
 func relative(depth int, path string) string {
 	if depth == 0 {
 		return "./" + strings.TrimPrefix(path, "/")

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
-// getOptional is get for the route of a service that the port may not have. Out then stays as it is.
+// getOptional is like get for a route of an optional service. On a 404 it returns nil and leaves out unchanged.
 func (v *request) getOptional(path string, out any) error {
 	err := v.get(path, out)
 	if e, ok := errors.AsType[*admin.RouteError](err); ok && e.Status == http.StatusNotFound {

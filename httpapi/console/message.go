@@ -6,26 +6,26 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// messageView is the dot of message.html.
+// messageView is the template data for message.html.
 type messageView struct {
 	Ref      queueRef
 	Queue    admin.QueueDetails
 	Message  admin.Message
 	Body     bodyView
-	Withheld error // why there is no content
+	Withheld error // why the user may not see the message's content
 	Denied   denials
 	nowMS    int64
 }
 
-// AgeOf is the time since a moment, by the clock of the cluster.
+// AgeOf formats the time elapsed since the timestamp ms, in cluster time.
 func (m *messageView) AgeOf(ms int64) string { return age(m.nowMS - ms) }
 
-// goneMessage is the dot of message_gone.html.
+// goneMessage is the template data for message_gone.html.
 type goneMessage struct {
 	Ref    queueRef
 	ID     string
 	Reason error
-	Now    *admin.Message // in the dead-letter queue
+	Now    *admin.Message // the message, if it is now in the dead-letter queue
 }
 
 func messagePage(v *request) error {
@@ -46,8 +46,8 @@ func messagePage(v *request) error {
 
 func (v *request) sequenceHint() string { return v.viewQuery("sequence").With() }
 
-// explainAbsence turns a 404 into a page that leads on. A dead letter keeps its id, so it is
-// found without a trace.
+// explainAbsence turns a 404 for a message into a page that helps to find it. A dead letter keeps its message ID, so it
+// can be looked up in the dead-letter queue without tracing the log.
 func (v *request) explainAbsence(err error, deadLetterQueue string) error {
 	if statusOf(err) != http.StatusNotFound {
 		return err

@@ -15,22 +15,22 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// A page opens no further string once it has maxLayers, or has decoded more than maxDecoded bytes.
+// A page stops decoding nested strings once it has maxLayers layers or has decoded more than maxDecoded bytes.
 const (
 	maxLayers  = 4
 	maxDecoded = 4 << 20
 )
 
-// bodyView is the dot of the template "body".
+// bodyView is the data for the template "body".
 type bodyView struct {
-	Damage         string // why there is no body
+	Damage         string // why the body cannot be read
 	Raw            bool
 	Base64         string
-	Page, Download string // paths with a query
+	Page, Download string // paths of the message page and the download, with query strings
 	Layers         []bodyLayer
 }
 
-// bodyLayer is the body, or a string of the layer before it that was opened.
+// bodyLayer is either the message body or a decoded string from within the previous layer.
 type bodyLayer struct {
 	bodies.Body
 	ID, Key      string
@@ -42,31 +42,31 @@ type bodyLayer struct {
 
 type bodyText struct {
 	Parts      []bodies.Part
-	DecodePath string // lacks the number of a string; empty if none can be opened
+	DecodePath string // link to which a string's number is appended to decode it; empty at the limit
 }
 
-// notification is what is known of an envelope beyond its text.
+// notification holds what the console derives from an SNS envelope.
 type notification struct {
-	TopicPath   string // empty unless the ARN is of this region
+	TopicPath   string // empty unless the topic is in this cluster's region
 	PublishedMS int64
-	Signature   string // none, unchecked, foreign, holds or fails
+	Signature   string // verification result: none, unchecked, foreign (unknown certificate), holds or fails
 }
 
-// offloaded is what is known of a content in S3 beyond its pointer.
+// offloaded describes a payload that an extended client stored in S3: its size and a command to fetch it.
 type offloaded struct {
 	Size    uint64
 	Command string
 }
 
-// body shows the body of a message: with ?raw as it is, with ?decode=2.1 also the second of its
-// strings that can be decoded, and the first in that one.
+// body builds the view of a message body. ?raw disables decoding. ?decode=2.1 also decodes the body's second decodable
+// string, and then the first decodable string within that.
 func (v *request) body(m admin.Message) bodyView {
 	at := func(below string) string {
 		return fmt.Sprintf("%s%s?sequence=%d", pathOf("queues", m.Account, m.Queue, "messages", m.MessageID), below, m.Sequence)
 	}
 	data := []byte(m.Body)
 	if m.BodyBase64 {
-		data, _ = base64.StdEncoding.DecodeString(m.Body) // the route has encoded it
+		data, _ = base64.StdEncoding.DecodeString(m.Body) // cannot fail: the admin route encoded it
 	}
 	query := v.request.URL.Query()
 	b := bodyView{Damage: m.Error, Raw: query.Has("raw"), Base64: base64.StdEncoding.EncodeToString(data), Page: at(""), Download: at("/body")}
@@ -94,7 +94,7 @@ func (v *request) body(m admin.Message) bodyView {
 	return b
 }
 
-// Last is the place of the layer that was opened last.
+// Last returns the index of the innermost layer.
 func (b bodyView) Last() int { return len(b.Layers) - 1 }
 
 func (v *request) notification(e *bodies.Envelope) *notification {
@@ -111,7 +111,8 @@ func (v *request) notification(e *bodies.Envelope) *notification {
 	return n
 }
 
-// checkSignature goes by the certificates of this cluster; the URL in the envelope only names one.
+// checkSignature verifies an envelope against this cluster's signing certificates. The certificate URL in the envelope
+// only selects a certificate and is never fetched.
 func (v *request) checkSignature(e *bodies.Envelope) string {
 	if e.Signature == "" {
 		return "none"
@@ -134,7 +135,7 @@ func offloadedOf(b *bodies.Body, attributes []admin.MessageAttribute) *offloaded
 		return nil
 	}
 	o := &offloaded{}
-	// What is pasted into a shell must be what was read.
+	// Offer the command only if it has no hidden characters, so that the user pastes exactly what is displayed.
 	if address := "s3://" + b.Pointer.Bucket + "/" + b.Pointer.Key; bodies.Visible(address) == address && !strings.ContainsAny(address, "\t\n") {
 		o.Command = trouble.CommandLine("aws", "s3", "cp", address, "-")
 	}
@@ -154,7 +155,7 @@ func offloadedOf(b *bodies.Body, attributes []admin.MessageAttribute) *offloaded
 	return o
 }
 
-// decodedFile is the content of the last layer, as a file that no browser interprets.
+// decodedFile serves the content of the innermost layer as a download that browsers do not interpret.
 func decodedFile(v *request) error {
 	var m admin.Message
 	if err := v.get(v.queueRef().Path("messages", v.request.PathValue("id"))+v.sequenceHint(), &m); err != nil {

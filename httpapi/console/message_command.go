@@ -12,11 +12,11 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// maxArgument is the longest argument that Linux passes to a program (MAX_ARG_STRLEN, less its NUL).
+// maxArgument is the longest argument that Linux passes to a program (MAX_ARG_STRLEN minus the trailing NUL).
 const maxArgument = 128<<10 - 1
 
-// sendInput is a SendMessage for --cli-input-json. In --message-body, the AWS CLI would take a
-// body that begins with file:// for a file to send.
+// sendInput is a SendMessage request for the AWS CLI's --cli-input-json. --message-body is not used, because the CLI
+// would treat a body that starts with file:// as a file to send.
 type sendInput struct {
 	QueueURL        string                       `json:"QueueUrl"`
 	Body            string                       `json:"MessageBody"`
@@ -25,7 +25,7 @@ type sendInput struct {
 	DeduplicationID string                       `json:"MessageDeduplicationId,omitempty"`
 }
 
-// messageCommand answers with a line for a shell that sends the message again, a dead letter to its source.
+// messageCommand responds with a shell command that resends the message. A dead letter is sent to its source queue.
 func messageCommand(v *request) error {
 	q := v.queueRef()
 	var m admin.Message
@@ -51,12 +51,12 @@ func messageCommand(v *request) error {
 func newSendInput(queueURL string, m *admin.Message) sendInput {
 	input := sendInput{QueueURL: queueURL, Body: m.Body, GroupID: m.GroupID, Attributes: map[string]map[string]string{}}
 	if m.DeduplicationID != "" {
-		input.DeduplicationID = rand.Text() // under its own it might be dropped
+		input.DeduplicationID = rand.Text() // reusing the original ID could get the message deduplicated
 	}
 	for _, a := range m.Attributes {
 		field := "StringValue"
 		if strings.HasPrefix(a.Type, "Binary") {
-			field = "BinaryValue" // in base64, as version 2 of the CLI takes it
+			field = "BinaryValue" // base64, as AWS CLI version 2 expects
 		}
 		input.Attributes[a.Name] = map[string]string{"DataType": a.Type, field: a.Value}
 	}

@@ -10,31 +10,31 @@ import (
 
 const (
 	messagesPerPage = 20
-	previewLength   = bodies.PreviewLength + 1 // one more than is shown, which tells that a body goes on
+	previewLength   = bodies.PreviewLength + 1 // one extra character reveals whether a body was truncated
 )
 
-// messageList is the messages on a queue's page: a page of all, or one step of a search.
+// messageList holds the messages shown on a queue's page: one page of all messages, or one step of a search.
 type messageList struct {
 	admin.MessagePage
 	Query     viewQuery
 	Searching bool
-	Seen, Of  int    // how far the search is, with its earlier steps
-	Latest    uint64 // the cursor before the last arrivals; 0 if those are on this page
-	Withheld  error  // why there are no contents
-	Problem   error  // why there is no list; the rest of the page stands
+	Seen, Of  int    // search progress: messages scanned in all steps so far, and the total
+	Latest    uint64 // cursor for the page of newest messages; 0 if they are on this page
+	Withheld  error  // why the user may not see message contents
+	Problem   error  // why listing failed; the rest of the page is still shown
 }
 
 func (v *request) listMessages(q queueRef, queue *admin.QueueDetails) messageList {
 	query := v.viewQuery("state", "text", "attribute", "group", "after")
 	list := messageList{Query: query, Searching: cmp.Or(query["text"], query["attribute"], query["group"]) != ""}
-	route := "metadata" // a poll shows no content, so it is nothing for the audit log
+	route := "metadata" // polls need no content, and reading only metadata keeps them out of the audit log
 	if !v.polled() {
 		route, list.Withheld = v.messageRoute(q)
 	} else if list.Searching {
 		return list
 	}
 	state := cmp.Or(query["state"], "any")
-	// A field named contains would hide that method of its form from scripts.
+	// The form field is named text because a field named contains would shadow the form's DOM method of that name.
 	parameters := query.With("text", "", "contains", query["text"], "state", state, "limit", messagesPerPage, "preview", previewLength)
 	list.Problem = v.get(q.Path(route)+parameters, &list.MessagePage)
 	if list.Scanned != nil {
@@ -48,7 +48,7 @@ func (v *request) listMessages(q queueRef, queue *admin.QueueDetails) messageLis
 	return list
 }
 
-// rows are not watched in a search, which every poll would have to repeat.
+// rows returns the row keys for live updates. It returns nil for a search, which every poll would have to repeat.
 func (l *messageList) rows() []string {
 	if l.Searching || l.Problem != nil {
 		return nil

@@ -6,14 +6,14 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// outage says that too few voters answer this node for it to serve.
+// outage describes a loss of quorum: too few voters respond to this node for it to serve requests.
 type outage struct {
 	Down    []admin.Member
-	Lacks   int   // how many of them must come back
-	LastsMS int64 // 0: not known, since it began before this node did
+	Lacks   int   // how many of the down voters must return to restore quorum
+	LastsMS int64 // duration of the outage; 0 (unknown) if it began before this node started
 }
 
-// outageOf is nil while a majority answers.
+// outageOf describes the current loss of quorum, or returns nil if a majority of the voters is up.
 func outageOf(members []admin.Member) *outage {
 	var o outage
 	var silences []int64
@@ -32,7 +32,7 @@ func outageOf(members []admin.Member) *outage {
 		return nil
 	}
 	if slices.Sort(silences); len(silences) >= o.Lacks {
-		o.LastsMS = silences[o.Lacks-1] // of the one that was one too many
+		o.LastsMS = silences[o.Lacks-1] // time since contact with the voter whose failure broke quorum
 	}
 	return &o
 }

@@ -9,14 +9,14 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// outcomeTitles has the kinds of outcome.
+// outcomeTitles maps each kind of outcome to its page title.
 var outcomeTitles = map[string]string{
 	"sent": "Message sent", "duplicate": "Duplicate message", "moved": "Messages redriven", "discarded": "Messages deleted",
 	"started": "Redrive started", "purged": "Queue purged", "deleted": "Queue deleted",
 	"paused": "Queue paused", "resumed": "Queue resumed", "parked": "Group parked", "unparked": "Groups unparked",
 }
 
-// outcome is what a change has done. All of it travels in the URL, so any node can show it.
+// outcome is the result of a change. It is encoded entirely in the URL, so any node can show it.
 type outcome struct {
 	Kind, Index string
 	Count       int
@@ -34,11 +34,11 @@ func (v *request) redirectToOutcome(o outcome) error {
 	return v.redirect(withParameter(v.queueRef().Path("done"), query.Encode()))
 }
 
-// outcomePage takes no free text from its URL, which anybody can write.
+// outcomePage shows the result of a change. It displays no free text from its URL, which anyone can craft.
 func outcomePage(v *request) error {
 	r := v.request
 	o := outcome{Kind: r.FormValue("what"), Index: r.FormValue("index"), MessageID: r.FormValue("id")}
-	o.Count, _ = strconv.Atoi(r.FormValue("count")) // some kinds have none
+	o.Count, _ = strconv.Atoi(r.FormValue("count")) // some kinds of outcome have no count
 	q, title := v.queueRef(), outcomeTitles[o.Kind]
 	_, isID := admin.ParseMessageID(o.MessageID)
 	if title == "" || !isDigits(o.Index) || !isDigits(q.Account) || !sqs.ValidQueueName(q.Name) || o.MessageID != "" && !isID {

@@ -16,33 +16,33 @@ const (
 	overviewFindings = 25
 )
 
-// overview is the dot of overview.html.
+// overview is the template data for overview.html.
 type overview struct {
-	Cluster    *admin.Cluster // nil for a user, who sees its account only
+	Cluster    *admin.Cluster // nil for an IAM user, who sees only their own account
 	Outage     *outage
 	Ready      bool
-	Unexamined string // why nothing is known of queues and topics
+	Unexamined string // why queues and topics could not be examined
 
 	Findings []findingRow
 	Unlisted int
-	Severity trouble.Severity            // the worst; empty without findings
-	troubled map[trouble.SubjectType]int // how many subjects are listed
+	Severity trouble.Severity            // highest severity of any finding; empty if there are none
+	troubled map[trouble.SubjectType]int // number of subjects with listed findings, by type
 	Advice   int
 
 	Busiest    []admin.Queue
 	Tasks      []admin.RunningTask
 	NoQueues   bool
-	FirstQueue string // the command that makes one
+	FirstQueue string // CLI command that creates a first queue
 	Create     action
 
 	History        *charts
-	queues, topics int // counted only for a user
+	queues, topics int // counted only when Cluster is nil
 
 	cells map[string]string
 }
 
-// overviewPage has the findings that `holdfast status` ends with: those on all nodes, and those
-// on queues and topics as this node sees them.
+// overviewPage shows the same findings as the end of `holdfast status`: those about all nodes, and those about queues
+// and topics as this node sees them.
 func overviewPage(v *request) error {
 	o := &overview{
 		Ready:      len(v.session.NotReady) == 0,
@@ -95,7 +95,7 @@ func (o *overview) readQueues(v *request) (found trouble.Selection, err error) {
 	return found, cmp.Or(o.readTotals(v), v.get("/tasks", &o.Tasks))
 }
 
-// readTotals reads the charts and, for a user, what the cluster's status would provide.
+// readTotals loads the charts. For a user who cannot see the cluster status, it also counts queues and topics.
 func (o *overview) readTotals(v *request) (err error) {
 	if o.Cluster != nil && v.polled() {
 		return nil
@@ -115,7 +115,7 @@ func (o *overview) list(findings []findingRow) {
 	seen := map[trouble.Subject]int{}
 	for _, f := range findings {
 		subject := f.Subject
-		if subject.Account != "" && subject.Type != trouble.QueueSubject && subject.Type != trouble.TopicSubject { // the heading counts its account
+		if subject.Account != "" && subject.Type != trouble.QueueSubject && subject.Type != trouble.TopicSubject { // the heading counts other resource types by account
 			subject.Type, subject.Name = trouble.AccountSubject, subject.Account
 		}
 		if seen[subject]++; seen[subject] == 1 {
@@ -132,7 +132,8 @@ func (o *overview) list(findings []findingRow) {
 // Troubled counts the nodes, queues or topics that have findings.
 func (o *overview) Troubled(of trouble.SubjectType) int { return o.troubled[of] }
 
-// VerdictKey changes when the first sentence or the offer of a first queue would, though the findings stay.
+// VerdictKey returns a key that changes when the summary sentence or the prompt to create a first queue would change,
+// even if the findings stay the same.
 func (o *overview) VerdictKey() string {
 	return fmt.Sprint("verdict ", o.Ready, o.Unexamined != "", o.Unlisted > 0, o.Advice > 0, o.NoQueues)
 }
@@ -171,5 +172,5 @@ func (o *overview) live() live {
 	return l
 }
 
-// Cell is a live value by the parts of its key.
+// Cell returns the live (polled) value with the given key.
 func (o *overview) Cell(key ...string) liveCell { return cellOf(o.cells, key...) }

@@ -1,9 +1,9 @@
 package console
 
-// page is something below /console/ for those who have signed in, or are not asked to.
+// page is a route below /console/. It requires sign-in if the admin port requires authentication.
 type page struct {
 	pattern string
-	serve   func(*request) error // an error is shown as a page, so nothing may have been written
+	serve   func(*request) error // must write nothing if it fails, since the error is rendered as a page
 }
 
 func pages() []page {

@@ -11,7 +11,7 @@ import (
 
 const parkedGroupsPerPage = 50
 
-// parkedView is the dot of parked.html, which lists the parked groups and has the form that parks one.
+// parkedView is the template data for parked.html, which lists the parked groups and has a form to park a group.
 type parkedView struct {
 	confirmation
 	admin.ParkedPage
@@ -40,13 +40,14 @@ func submitPark(v *request) error {
 	return v.redirectToOutcome(outcome{Kind: "parked", Index: index})
 }
 
-// unparkForm is the dot of unpark.html.
+// unparkForm is the template data for unpark.html.
 type unparkForm struct {
 	confirmation
 	Head *admin.Message // the first message of the group; nil for all groups
 }
 
-// unparkPage asks about the group whose first message has the sequence number ?head=, or else about all groups.
+// unparkPage asks for confirmation to unpark the group whose first message has the sequence number ?head=, or all
+// groups if that parameter is absent.
 func unparkPage(v *request) error {
 	c, err := v.prepare(http.MethodPost, v.queueRef().Path("unpark"))
 	if err != nil {
@@ -82,7 +83,7 @@ func submitUnpark(v *request) error {
 	if form.Has("all") {
 		return v.unparkAll()
 	}
-	route := v.queueRef().Path("unpark") + viewQuery{"seen": form.Get("seen")}.With() // so that only the message on the page can be removed
+	route := v.queueRef().Path("unpark") + viewQuery{"seen": form.Get("seen")}.With() // ensures that only the message shown on the page can be removed
 	index, err := v.write(http.MethodPost, route, admin.Unpark{Group: form.Get("group"), Head: form.Get("head")}, nil)
 	if err != nil {
 		return err
@@ -90,14 +91,14 @@ func submitUnpark(v *request) error {
 	return v.redirectToOutcome(outcome{Kind: "unparked", Index: index, Count: 1})
 }
 
-// unparkAll always retries the first messages, because the visitor has not seen them.
+// unparkAll unparks all groups. Their first messages are always retried, since the user has not reviewed them.
 func (v *request) unparkAll() error {
 	done := outcome{Kind: "unparked"}
 	for args := (admin.Unpark{All: true}); ; {
 		v.request.PostForm.Set("after", args.After) // gives each step its own idempotency key
 		var step admin.Unparked
 		index, err := v.write(http.MethodPost, v.queueRef().Path("unpark"), args, &step)
-		if err != nil && done.Count > 0 { // the error page would say that nothing was changed
+		if err != nil && done.Count > 0 { // report partial progress; the usual error page says that nothing changed
 			return refusef(http.StatusServiceUnavailable, "unparked %s, but the others may still be parked: %v", plural(done.Count, "group"), err)
 		}
 		if err != nil {

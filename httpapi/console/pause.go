@@ -13,7 +13,7 @@ var pauseDurations = []choice{
 	{"", "Until it is resumed"}, {"600", "10 minutes"}, {"3600", "1 hour"}, {"14400", "4 hours"}, {"86400", "1 day"},
 }
 
-// pauseButton leads to the opposite of the queue's current state.
+// pauseButton returns a Resume button if the queue is paused, and a Pause button otherwise.
 func (v *request) pauseButton(q queueRef, paused bool) action {
 	label, path := "Pause…", q.Path("pause")
 	if paused {
@@ -55,7 +55,8 @@ func submitPause(v *request) error {
 
 func submitResume(v *request) error { return v.changePause("resume", nil, "resumed") }
 
-// changePause sends no conditions, which these routes do not take: they set an attribute, so repeating them is harmless.
+// changePause pauses or resumes a queue. It sends no idempotency key or preconditions, which these routes do not
+// accept: they only set an attribute, so repeating them is harmless.
 func (v *request) changePause(route string, in any, kind string) error {
 	header, err := v.call(http.MethodPost, v.queueRef().Path(route), in, nil)
 	if err != nil {
@@ -64,7 +65,7 @@ func (v *request) changePause(route string, in any, kind string) error {
 	return v.redirectToOutcome(outcome{Kind: kind, Index: header.Get(admin.IndexHeader)})
 }
 
-// pauseEnd shows the attribute PausedUntil as a time, in a form that the API accepts too.
+// pauseEnd formats the PausedUntil attribute as an RFC 3339 time, which the API also accepts.
 func pauseEnd(value string) string {
 	seconds, err := strconv.ParseInt(value, 10, 64)
 	if err != nil {

@@ -10,11 +10,11 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// publishView is the dot of publish.html: a message to try or to publish.
+// publishView is the template data for publish.html, which publishes a message or does a dry run.
 type publishView struct {
 	shownTopic
 	DryRun  bool
-	Form    url.Values // as it was sent
+	Form    url.Values // the submitted form values
 	Key     string
 	Problem error
 	Matches *admin.Matches
@@ -28,7 +28,8 @@ func publishPage(v *request) error {
 	return v.renderPublish(publishView{shownTopic: topic})
 }
 
-// dryRunPage answers its form with a page, and no redirect: a message has no place in a URL.
+// dryRunPage shows which subscriptions a message would match. It responds to the POST with a page instead of a
+// redirect, because the message does not belong in a URL.
 func dryRunPage(v *request) error {
 	topic, err := v.topic()
 	if err != nil {
@@ -60,7 +61,7 @@ func publishOne(v *request) error {
 	return v.redirect(topic.Path + viewQuery{"published": done.MessageID}.With("index", done.Index))
 }
 
-// renderPublish shows a problem of the message above the form, which keeps what was typed.
+// renderPublish renders the publish form, keeping the user's input and showing any client error above it.
 func (v *request) renderPublish(p publishView) error {
 	status, title := statusOf(p.Problem), "Publish message"
 	if status >= http.StatusInternalServerError {
@@ -75,7 +76,7 @@ func (v *request) renderPublish(p publishView) error {
 	return v.render(page)
 }
 
-// published is what publishOne has put into the URL. It takes no free text, which anybody's link could bring.
+// published parses the result that publishOne put in the URL. It accepts no free text, as anyone can craft a link.
 func (v *request) published() *admin.Published {
 	id := v.request.FormValue("published")
 	index, err := strconv.ParseUint(v.request.FormValue("index"), 10, 64)

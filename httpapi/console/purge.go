@@ -7,10 +7,10 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// wipe is a change that takes all messages of a queue, for which its name must be typed.
+// wipe is a purge or a queue deletion. Both remove all messages, so the user must type the queue's name to confirm.
 type wipe struct {
 	title, outcome string
-	below          []string // the route below the queue
+	below          []string // path segments of the admin route, after the queue's path
 	TakesQueue     bool
 }
 

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// queueView is the dot of queue.html.
+// queueView is the template data for queue.html.
 type queueView struct {
 	Ref      queueRef
 	Queue    admin.QueueDetails
@@ -20,10 +20,10 @@ type queueView struct {
 	Messages messageList
 	Cells    map[string]string
 
-	// Polls do without the rest.
+	// The remaining fields are not loaded for polls.
 	URL, ARN        string
 	Trouble, Advice []findingRow
-	Unexamined      error // why there are no findings
+	Unexamined      error // why the findings could not be loaded
 	Topics          admin.QueueTopics
 	Denied          denials
 	Edit, Pause     action

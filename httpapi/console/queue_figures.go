@@ -7,10 +7,10 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// noFigure stands where a zero would claim too much.
+// noFigure is displayed for a missing value, where a zero would be misleading.
 const noFigure = "–"
 
-// cells are the figures of a queue's page, for the page and its polls alike. docs/queues.md explains them.
+// cells returns a queue's statistics, for both the page and its live updates. docs/queues.md explains them.
 func (d *queueView) cells(nowMS int64) map[string]string {
 	q := &d.Queue
 	cells := map[string]string{
@@ -50,7 +50,7 @@ func (d *queueView) cells(nowMS int64) map[string]string {
 	return cells
 }
 
-// Cell is the dot of the partial "live".
+// Cell returns the live (polled) value with the given key, as data for the template "live".
 func (d *queueView) Cell(keyParts ...string) liveCell { return cellOf(d.Cells, keyParts...) }
 
 func figureIf(known bool, text string) string {
@@ -91,7 +91,7 @@ func messageState(m admin.Message) string {
 	return m.State
 }
 
-// Attribute gives a value its unit.
+// Attribute formats a queue attribute's value with its unit.
 func (*queueView) Attribute(name, value string) string {
 	switch n, err := strconv.ParseInt(value, 10, 64); {
 	case err != nil:

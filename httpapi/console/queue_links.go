@@ -8,7 +8,7 @@ import (
 // queueRef names a queue, which need not exist.
 type queueRef struct{ Account, Name string }
 
-// parseQueueRef reads ACCOUNT/NAME, as routes name one queue in the answer on another.
+// parseQueueRef parses ACCOUNT/NAME, the form in which admin responses refer to another queue.
 func parseQueueRef(text string) queueRef {
 	account, name, _ := strings.Cut(text, "/")
 	return queueRef{account, name}
@@ -20,14 +20,14 @@ func (v *request) queueRef() queueRef {
 
 func (q queueRef) String() string { return q.Account + "/" + q.Name }
 
-// Path is that of the queue's page and route, or of something below them.
+// Path returns the path of the queue's page and admin route, with any further segments appended.
 func (q queueRef) Path(below ...string) string {
 	return pathOf(append([]string{"queues", q.Account, q.Name}, below...)...)
 }
 
 func (v *request) queueURL(q queueRef) string { return v.session.APIURL + pathOf(q.Account, q.Name) }
 
-// subview is a page below that of the queue.
+// subview returns the view for a page below the queue's page.
 func (q queueRef) subview(template, title string, data any) view {
 	return view{
 		Template: template, Title: title + " · " + q.Name, Data: data, Section: "queues", SearchIn: q.String(),
@@ -35,7 +35,7 @@ func (q queueRef) subview(template, title string, data any) view {
 	}
 }
 
-// denials say why the visitor may not do something to a queue; nil where it may.
+// denials holds the reason why the user may not perform each operation on a queue, or nil if it is allowed.
 type denials struct{ Send, Move, Discard, Purge, Delete error }
 
 func (v *request) denials(q queueRef) denials {
@@ -48,7 +48,8 @@ func (v *request) denials(q queueRef) denials {
 	}
 }
 
-// messageRoute is where the visitor can read the messages of a queue, and why without contents, if so.
+// messageRoute returns the route through which the user can list a queue's messages. If the user may not read their
+// contents, the route is "metadata" and withheld is the reason.
 func (v *request) messageRoute(q queueRef) (route string, withheld error) {
 	if err := v.may(http.MethodGet, q.Path("messages")); err != nil {
 		return "metadata", err

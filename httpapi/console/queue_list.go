@@ -10,13 +10,13 @@ import (
 
 const queuesPerPage = 100
 
-// queueList is the dot of queues.html.
+// queueList is the template data for queues.html.
 type queueList struct {
 	Query viewQuery
 	Rows  []queueRow
 	Total int
 	Next  string
-	Own   string // the account that goes without saying
+	Own   string // the caller's own account, which the list does not label
 
 	Create action
 }
@@ -27,10 +27,10 @@ type queueRow struct {
 	Cells []liveCell
 }
 
-// sortHead is the head of a column by which the list can be ordered.
+// sortHead is the header of a sortable column.
 type sortHead struct {
 	Text, Link string
-	Order      string // for aria-sort; empty unless the list goes by this column
+	Order      string // value of aria-sort; empty unless the list is sorted by this column
 }
 
 func queuesPage(v *request) error {
@@ -42,7 +42,7 @@ func queuesPage(v *request) error {
 	return v.render(view{Template: "queues.html", Title: "Queues", Section: "queues", Data: list, Every: 5 * time.Second, Live: list.live})
 }
 
-// listQueues counts anew for a page, which may follow a change. Polls share a census.
+// listQueues requests fresh statistics for a page load, which may follow a change. Polls share cached statistics.
 func (v *request) listQueues(query viewQuery) (*queueList, error) {
 	var queues []admin.ListedQueue
 	total, next, err := v.getPage("/queues"+query.With("limit", queuesPerPage, "fresh", !v.polled()), &queues)
@@ -56,7 +56,8 @@ func (v *request) listQueues(query viewQuery) (*queueList, error) {
 	return list, nil
 }
 
-// newQueueRow makes keys of the incarnation, which no other queue has: a page holds 800 of them, and names are long.
+// newQueueRow derives the cell keys from the queue's unique incarnation number, because a page holds 800 keys and queue
+// names are long.
 func newQueueRow(q admin.ListedQueue) queueRow {
 	key, deadLetters := strconv.FormatUint(q.Incarnation, 36), noFigure
 	if q.DeadLetterQueue != "" && !q.Dangling {
@@ -81,7 +82,7 @@ func (l *queueList) live() live {
 	return now
 }
 
-// Head leads to the greatest figures first, and from there to the reverse.
+// Head returns a column header whose link sorts by that column, largest values first, and then toggles the order.
 func (l *queueList) Head(sort, text string) sortHead {
 	head, next := sortHead{Text: text}, "desc"
 	switch current := cmp.Or(l.Query["sort"], "name"); {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// redriveRate is slow enough for a consumer that has just been mended.
+// redriveRate is the default rate in messages per second, low enough for a consumer that has just been fixed.
 const redriveRate = 50
 
 type redriveForm struct {
@@ -18,7 +18,7 @@ type redriveForm struct {
 	Origins       admin.Origins
 	Movable       int
 	Rate, MaxRate int
-	Elsewhere     string // the command for messages that have no way back
+	Elsewhere     string // CLI command for messages that cannot return to their source queue
 	Subscriptions []subscriptionRef
 }
 
@@ -56,7 +56,7 @@ func submitRedrive(v *request) error {
 	return v.redirectToOutcome(outcome{Kind: "started", Index: index, Count: limit})
 }
 
-// positiveField refuses 0, which the route would take for no bound.
+// positiveField parses a form field as a positive integer. It rejects 0, which the route would treat as unlimited.
 func (v *request) positiveField(name string) (int, error) {
 	text := v.request.PostFormValue(name)
 	n, err := strconv.Atoi(strings.TrimSpace(text))

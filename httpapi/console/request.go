@@ -13,26 +13,26 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// maxForm has room for the largest message with every byte escaped.
+// maxForm limits the size of a form. It fits the largest message with every byte escaped.
 const maxForm = 4 << 20
 
-// request is one request of a browser.
+// request is one HTTP request from a browser.
 type request struct {
 	server  *server
 	w       http.ResponseWriter
 	request *http.Request
-	session *admin.Session // nil before the gate
+	session *admin.Session // nil until the request is authenticated
 }
 
 var errReadOnly = refusef(http.StatusForbidden, "the console is read-only (--console read)")
 
-// get reads a route, also on a node that is not ready: the page says so then.
+// get calls a GET admin route. It works even if the node is not ready, in which case the page shows a warning.
 func (v *request) get(path string, out any) error {
 	_, err := v.call(http.MethodGet, path, nil, out)
 	return err
 }
 
-// getPage is get for a page of queues or topics.
+// getPage is like get for a paginated list of queues or topics, and also returns the total and the next cursor.
 func (v *request) getPage(path string, out any) (total int, next string, err error) {
 	header, err := v.call(http.MethodGet, path, nil, out)
 	if err != nil {
@@ -44,8 +44,8 @@ func (v *request) getPage(path string, out any) (total int, next string, err err
 	return total, header.Get(admin.HeaderNext), nil
 }
 
-// call runs a route as the visitor. Only a form can change something: no other request
-// had its origin checked.
+// call calls an admin route as the signed-in user. It allows changes only while serving a POST, because no other
+// request has passed the origin (CSRF) check.
 func (v *request) call(method, path string, in, out any) (http.Header, error) {
 	switch {
 	case method == http.MethodGet:
@@ -58,13 +58,13 @@ func (v *request) call(method, path string, in, out any) (http.Header, error) {
 	return v.session.Call(method, path, in, out)
 }
 
-// ask runs a POST route that changes nothing.
+// ask calls a POST route that changes nothing.
 func (v *request) ask(path string, in, out any) error {
 	_, err := v.session.Call(http.MethodPost, evenIfStale(path), in, out)
 	return err
 }
 
-// may says why the visitor could not call a route, or nil.
+// may returns nil if the user may call a route, and otherwise the reason why not.
 func (v *request) may(method, path string) error {
 	if method != http.MethodGet && v.server.Mode != Full {
 		return errReadOnly
@@ -72,26 +72,26 @@ func (v *request) may(method, path string) error {
 	return v.session.May(method, path)
 }
 
-// pass has a GET route answer the browser.
+// pass streams the response of a GET admin route directly to the browser.
 func (v *request) pass(path string) error { return v.session.Stream(v.w, evenIfStale(path)) }
 
 func evenIfStale(path string) string { return withParameter(path, "stale=true") }
 
-// polled reports whether the script asks for live values, and no page is wanted.
+// polled reports whether the request is a poll from the page's script, which wants live values in JSON, not HTML.
 func (v *request) polled() bool { return v.request.Header.Get("Accept") == "application/json" }
 
-// path is that of the page within the console, escaped.
+// path returns the escaped request path without the /console prefix.
 func (v *request) path() string { return strings.TrimPrefix(v.request.URL.EscapedPath(), prefix) }
 
-// depth is how many folders below the overview the page is.
+// depth returns how many directory levels the page is below the console's root.
 func (v *request) depth() int { return strings.Count(v.path(), "/") - 1 }
 
-// adminArgument is the address of this port, quoted for a shell.
+// adminArgument returns the URL of the admin port, quoted for a shell.
 func (v *request) adminArgument() string {
 	return trouble.CommandLine(v.server.Port.Approach(v.request).AdminURL)
 }
 
-// redirect leads to a page. http.Redirect would make the location absolute.
+// redirect sends a relative redirect to a console page. http.Redirect would make the location absolute.
 func (v *request) redirect(path string) error {
 	v.w.Header().Set("Location", relative(v.depth(), path))
 	v.w.WriteHeader(http.StatusSeeOther)

@@ -13,7 +13,7 @@ import (
 
 const schedulesEvery = 5 * time.Second
 
-// schedulePath is the list of a group's schedules, filtered to one if the name has the form GROUP/SCHEDULE.
+// schedulePath returns the URL of a group's schedule list, filtered to one schedule if name is GROUP/SCHEDULE.
 func schedulePath(account, name string) string {
 	group, schedule, _ := strings.Cut(name, "/")
 	return "/schedules" + viewQuery{"account": account, "group": group, "prefix": schedule}.With()
@@ -21,10 +21,10 @@ func schedulePath(account, name string) string {
 
 type scheduleRow struct {
 	scheduleradmin.Schedule
-	Key string // changes with the schedule, so that a poll renews the row
+	Key string // hash of the schedule, so that polling refreshes the row when it changes
 }
 
-// schedulesPage lists the schedules. A port without their service, like a group that does not exist, has none.
+// schedulesPage lists the schedules. The list is empty if the Scheduler service or the group does not exist.
 func schedulesPage(v *request) error {
 	page := struct {
 		scheduleradmin.ScheduleList
@@ -39,7 +39,7 @@ func schedulesPage(v *request) error {
 	}
 	values := live{Rows: []string{}}
 	for _, s := range page.Items {
-		encoded, _ := json.Marshal(s) // it was decoded from JSON
+		encoded, _ := json.Marshal(s) // cannot fail: s was decoded from JSON
 		row := scheduleRow{s, fmt.Sprintf("%.6x", sha256.Sum256(encoded))}
 		page.Rows, values.Rows = append(page.Rows, row), append(values.Rows, row.Key)
 	}

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// searchResult is the dot of search.html.
+// searchResult is the template data for search.html.
 type searchResult struct {
 	Text        string
 	IsMessageID bool
@@ -19,7 +19,7 @@ type searchResult struct {
 }
 
 func searchPage(v *request) error {
-	result := searchResult{Text: strings.Trim(v.request.FormValue("q"), " \t\r\n\ufeff\"'`,")} // as copied from JSON or a log
+	result := searchResult{Text: strings.Trim(v.request.FormValue("q"), " \t\r\n\ufeff\"'`,")} // strip characters left over from copying out of JSON or a log
 	if result.Text == "" {
 		return v.redirect("/queues")
 	}
@@ -30,7 +30,7 @@ func searchPage(v *request) error {
 	if in := parseQueueRef(v.request.FormValue("in")); result.IsMessageID && in.Name != "" {
 		return v.redirect(in.Path("messages", result.Text))
 	}
-	if err := v.searchNames(&result); err != nil { // a name may hold a UUID, too
+	if err := v.searchNames(&result); err != nil { // even for a message ID, since a name may contain a UUID
 		return err
 	}
 	switch queues, topics := result.Queues.Rows, result.Topics; {
@@ -42,7 +42,7 @@ func searchPage(v *request) error {
 	return v.render(view{Template: "search.html", Title: "Search", Data: result})
 }
 
-// pageOfAddress knows the URL of a queue, and the ARNs of everything that has a page.
+// pageOfAddress returns the console page for a queue URL, or for the ARN of any resource that has a page.
 func pageOfAddress(text string) (path string, ok bool) {
 	if arn, ok := arns.Parse(text); ok {
 		if name, ok := strings.CutPrefix(arn.Resource, "alarm:"); ok && arn.Service == "cloudwatch" {

@@ -48,10 +48,10 @@ func submitSend(v *request) error {
 	return v.redirectToOutcome(outcome{Kind: "sent", Index: index, MessageID: sent.MessageID})
 }
 
-// typedText is what stood in a textarea: a browser sends each line feed as CRLF.
+// typedText returns the text of a textarea as typed, undoing the browser's conversion of line feeds to CRLF.
 func typedText(field string) string { return strings.ReplaceAll(field, "\r\n", "\n") }
 
-// typedAttributes reads lines of NAME=VALUE, which is a String, or NAME:TYPE=VALUE.
+// typedAttributes parses one message attribute per line, as NAME=VALUE (of type String) or NAME:TYPE=VALUE.
 func typedAttributes(field string) ([]admin.MessageAttribute, error) {
 	attributes, err := admin.ParseAttributes(strings.Split(field, "\n"))
 	if err != nil {

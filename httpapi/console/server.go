@@ -8,21 +8,21 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// Mode is how much of the console there is.
+// Mode selects whether the console is disabled, read-only or fully enabled.
 type Mode string
 
-// The modes.
+// The console modes.
 const (
 	Off      Mode = "off"
 	ReadOnly Mode = "read"
 	Full     Mode = "full"
 )
 
-// Config is what New needs; all of it.
+// Config holds the arguments of New. All fields are required.
 type Config struct {
 	Port   *admin.Port
 	Mode   Mode
-	Node   string // its name
+	Node   string // name of this node
 	Logger *slog.Logger
 }
 
@@ -41,7 +41,7 @@ type server struct {
 	mux *http.ServeMux
 }
 
-// New makes the handler of the admin port with the console. What is no page goes to config.Port.
+// New returns the admin port's handler with the console added. Requests outside the console go to config.Port.
 func New(config Config) http.Handler {
 	if config.Mode == Off {
 		return config.Port
@@ -64,7 +64,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		for name, value := range securityHeaders {
 			w.Header().Set(name, value)
 		}
-		if s.Port.Approach(r).Private { // elsewhere browsers ignore it, and complain
+		if s.Port.Approach(r).Private { // on insecure origins, browsers ignore this header and log a warning
 			w.Header().Set("Cross-Origin-Opener-Policy", "same-origin")
 		}
 		s.mux.ServeHTTP(w, r)

@@ -13,14 +13,15 @@ import (
 )
 
 const (
-	// reloadMark in a query says that the page has reloaded itself to get its cookie.
+	// reloadMark is the query parameter that marks a page as having reloaded itself to make the browser send the
+	// session cookie.
 	reloadMark = "reloaded=1"
-	// maxHops is how often a code is tried again; browsers follow 20 redirects.
+	// maxHops limits the redirects that retry a sign-in code on another node. Browsers follow at most 20 redirects.
 	maxHops       = 16
 	maxSignInForm = 16 << 10
 )
 
-// signedIn puts the gate before a page.
+// signedIn wraps a page's handler with authentication.
 func signedIn(serve func(*request) error) func(*request) error {
 	return func(v *request) (err error) {
 		v.session, err = v.server.Port.Enter(v.request, v.ticket())
@@ -45,7 +46,7 @@ func signedIn(serve func(*request) error) func(*request) error {
 	}
 }
 
-// here is the path of the page with its query, less the reloadMark.
+// here returns the page's path and query without reloadMark, and reports whether reloadMark was present.
 func (v *request) here() (path string, reloaded bool) {
 	query, reloaded := strings.CutSuffix("&"+v.request.URL.RawQuery, "&"+reloadMark)
 	if query = strings.TrimPrefix(query, "&"); query == "" {
@@ -54,14 +55,14 @@ func (v *request) here() (path string, reloaded bool) {
 	return v.path() + "?" + query, reloaded
 }
 
-// reload goes on to a path from a page of our own. A link on another site comes without a
-// SameSite=Strict cookie, and so does every redirect that follows from it.
+// reload navigates to path from a page of the console itself, so that the browser sends the session cookie. Browsers
+// omit a SameSite=Strict cookie for a link from another site and for every redirect that follows it.
 func (v *request) reload(path string) error {
 	v.w.Header().Set("Refresh", "0; url="+relative(v.depth(), path))
 	return v.render(view{Template: "reload.html", Title: "Loading", Data: path})
 }
 
-// cookie is named after the cluster, since cookies know no ports.
+// cookie builds the session cookie. Its name includes the cluster ID, because cookies are not scoped by port.
 func (v *request) cookie(ticket string, maxAge int) *http.Cookie {
 	approach := v.server.Port.Approach(v.request)
 	name := fmt.Sprintf("holdfast-%.8s", approach.ClusterID)
@@ -78,11 +79,11 @@ func (v *request) ticket() string {
 	return ""
 }
 
-// signInForm is the dot of signin.html.
+// signInForm is the template data for signin.html.
 type signInForm struct {
 	Next, KeyID, Problem string
 	Private              bool
-	Admin                string // the address of the port, for the command
+	Admin                string // address of the admin port, for the CLI command on the page
 }
 
 func signInPage(v *request) error {
@@ -91,7 +92,7 @@ func signInPage(v *request) error {
 	}
 	_, err := v.server.Port.Enter(v.request, "")
 	switch statusOf(err) {
-	case http.StatusOK: // nobody is asked
+	case http.StatusOK: // authentication is not required
 		return v.redirect(v.afterSignIn())
 	case http.StatusUnauthorized:
 		return v.showSignIn(nil)
@@ -99,8 +100,8 @@ func signInPage(v *request) error {
 	return err
 }
 
-// redeem signs in by the link of `holdfast console`. A code is good only on the node that made it,
-// so behind a balancer the browser comes again, on a new connection, until it meets that one.
+// redeem signs in with the code in a link from `holdfast console`. A code is valid only on the node that issued it, so
+// behind a load balancer the browser is redirected, on a new connection each time, until it reaches that node.
 func (v *request) redeem(code string) error {
 	ticket, err := v.server.Port.Redeem(v.request, code)
 	if errors.Is(err, admin.ErrOtherNode) {
@@ -139,7 +140,7 @@ func (v *request) showSignIn(problem error) error {
 	return v.render(view{Template: "signin.html", Title: "Sign in", Status: statusOf(problem), Data: form})
 }
 
-// afterSignIn is where the link led, if that is within the console.
+// afterSignIn returns the page to open after sign-in: ?next= if it is within the console, and otherwise the overview.
 func (v *request) afterSignIn() string {
 	u, err := url.Parse(v.request.FormValue("next"))
 	if err != nil || u.Host != "" || !strings.HasPrefix(u.Path, "/") || slices.Contains(strings.Split(u.Path, "/"), "..") {
@@ -148,7 +149,8 @@ func (v *request) afterSignIn() string {
 	return u.RequestURI()
 }
 
-// signOut asks for no ticket, so it works without a leader. Another site cannot cause it.
+// signOut clears the session cookie. It does not validate the ticket, so it works without a leader. It still checks the
+// origin, so another site cannot trigger it.
 func signOut(v *request) error {
 	if _, err := v.server.Port.Enter(v.request, ""); err != nil && statusOf(err) != http.StatusUnauthorized {
 		return err

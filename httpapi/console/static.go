@@ -14,7 +14,7 @@ import (
 //go:embed static
 var staticFiles embed.FS
 
-// asset is a static file. Its path holds its digest, so browsers may keep it for good.
+// asset is a static file. Its path contains a hash of its content, so browsers may cache it forever.
 type asset struct {
 	path, contentType string
 	content           []byte
@@ -36,15 +36,15 @@ func newAsset(name, contentType string, files ...string) asset {
 	for _, file := range files {
 		part, err := staticFiles.ReadFile(file)
 		if err != nil {
-			panic(err) // it is embedded
+			panic(err) // unreachable: the file is embedded
 		}
 		content = append(content, part...)
 	}
 	return asset{fmt.Sprintf("/static/%.6x-%s", sha256.Sum256(content), name), contentType, content}
 }
 
-// staticFile also answers for another digest, though not to be kept: during an upgrade, a
-// balancer may have got the page from a node of another version.
+// staticFile serves an asset. A request with a different content hash is served too, but not cached: during an upgrade,
+// a load balancer may have fetched the page from a node that runs another release.
 func staticFile(v *request) error {
 	_, name, _ := strings.Cut(v.request.PathValue("file"), "-")
 	a, ok := assets()[name]

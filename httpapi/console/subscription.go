@@ -16,12 +16,12 @@ func parseSubscriptionRef(text string) subscriptionRef {
 	return subscriptionRef{arn.Account, topic, id}
 }
 
-// Path is that of one of the subscription's pages.
+// Path returns the path of one of the subscription's pages.
 func (s subscriptionRef) Path(page string) string {
 	return pathOf("topics", s.Account, s.Topic, "subscriptions", s.ID, page)
 }
 
-// subscription reads the topic of the subscription that the URL names.
+// subscription returns the subscription named in the URL and loads its topic.
 func (v *request) subscription() (shownTopic, subscriptionRef, error) {
 	t, err := v.topic()
 	if err == nil && !admin.IsSubscriptionARN(t.ARN+":"+v.request.PathValue("id")) {
@@ -40,7 +40,7 @@ func (t *topicView) ActionsOf(s admin.Subscription) []action {
 	return actions
 }
 
-// deadLetterSubscriptions lists the subscriptions whose dead-letter queue is q, as far as the visitor may see them.
+// deadLetterSubscriptions lists the subscriptions that the user may see whose dead-letter queue is q.
 func (v *request) deadLetterSubscriptions(q queueRef) (found []subscriptionRef, err error) {
 	var topics admin.QueueTopics
 	if err := v.get(q.Path("topics"), &topics); err != nil {

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// subscriptionRedrive is the dot of subscription_redrive.html.
+// subscriptionRedrive is the template data for subscription_redrive.html.
 type subscriptionRedrive struct {
 	ARN, TopicPath, Cancel string
 	Progress               admin.RedriveProgress
@@ -18,10 +18,10 @@ type subscriptionRedrive struct {
 	cells                  map[string]string
 }
 
-// Cell is a live value of the page.
+// Cell returns the live (polled) value with the given key.
 func (r *subscriptionRedrive) Cell(key string) liveCell { return cellOf(r.cells, key) }
 
-// subscriptionRedrivePage shows the latest redrive of a subscription's dead letters, and starts another.
+// subscriptionRedrivePage shows the latest redrive of a subscription's dead letters. A POST starts a new redrive.
 func subscriptionRedrivePage(v *request) error {
 	t, sub, err := v.subscription()
 	if err != nil {

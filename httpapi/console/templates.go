@@ -13,7 +13,7 @@ import (
 //go:embed templates
 var templateFiles embed.FS
 
-// maxDepth is below the deepest page.
+// maxDepth is greater than the directory depth of any console page.
 const maxDepth = 10
 
 var templateSets [maxDepth + 1]struct {
@@ -21,8 +21,8 @@ var templateSets [maxDepth + 1]struct {
 	set  *template.Template
 }
 
-// templatesAt gives the templates for pages of one depth. Each depth has a set of its
-// own, so that a partial can make relative links without being told where it is.
+// templatesAt returns the templates for pages at the given directory depth. Each depth has its own set, so that a
+// partial template can build relative links without being passed the depth.
 func templatesAt(depth int) *template.Template {
 	depth = min(depth, maxDepth)
 	t := &templateSets[depth]
@@ -61,14 +61,14 @@ func templateFuncs(depth int) template.FuncMap {
 	}
 }
 
-// policyView is the dot of the partial "policy".
+// policyView is the data for the template "policy".
 type policyView struct {
 	Text       string
 	Statements []policy.Statement
-	Problem    error // why the text cannot be read
+	Problem    error // why the policy cannot be parsed
 }
 
-// statementsOf reads the policy of a queue or topic as the broker does.
+// statementsOf parses the access policy of a queue or topic with the same parser as the broker.
 func statementsOf(text string) policyView {
 	document, err := policy.Parse(text)
 	if err != nil {

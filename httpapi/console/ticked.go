@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// tickedChange is a change to single messages: one, or those that were ticked in a list.
+// tickedChange is a redrive or deletion of individual messages: a single message, or those selected in a list.
 type tickedChange struct {
 	title, outcome string
 	Moves          bool
@@ -26,13 +26,13 @@ var (
 	discarding = tickedChange{title: "Delete messages", outcome: "discarded"}
 )
 
-// tick names a message, in a form as SEQUENCE:ID.
+// tick identifies a selected message. Forms encode it as SEQUENCE:ID.
 type tick struct {
 	Sequence uint64
 	ID       string
 }
 
-// parseTicks returns them in the order of the queue, which a move must keep.
+// parseTicks parses the selected messages and sorts them in queue order, which a redrive must preserve.
 func parseTicks(fields []string) (ticks []tick, err error) {
 	if len(fields) == 0 || len(fields) > sqs.MaxSeenMessages {
 		return nil, refusef(http.StatusBadRequest, "select between 1 and %d messages (%d selected)", sqs.MaxSeenMessages, len(fields))
@@ -60,15 +60,15 @@ type tickedForm struct {
 	confirmation
 	tickedChange
 	Rows     []tickedRow
-	Count    int   // of the rows without an obstacle
-	Withheld error // why the visitor sees no contents
+	Count    int   // number of rows that have no Obstacle
+	Withheld error // why the user may not see message contents
 }
 
 type tickedRow struct {
 	tick
-	Message  *admin.Message // nil if it is gone
+	Message  *admin.Message // nil if the message has left the queue
 	Preview  string
-	Obstacle string // gone, inflight, delayed or sourceless
+	Obstacle string // why the message cannot be changed: gone, inflight, delayed or sourceless
 }
 
 func (c tickedChange) page(v *request) error {
@@ -94,7 +94,7 @@ func (c tickedChange) page(v *request) error {
 	return v.renderWrite("ticked.html", c.title, form, nil)
 }
 
-// look peeks at the place of a message, so one that is gone costs no walk through the queue.
+// look fetches a selected message by its sequence number, so that a missing message does not cause a queue scan.
 func (c tickedChange) look(v *request, list string, t tick) (tickedRow, error) {
 	var found admin.MessagePage
 	query := fmt.Sprintf("state=any&limit=1&after=%d&preview=%d", t.Sequence-1, previewLength)
@@ -115,8 +115,8 @@ func (c tickedChange) look(v *request, list string, t tick) (tickedRow, error) {
 	return row, nil
 }
 
-// submit changes the messages one by one. The first change depends on all that were seen, so a
-// page that is outdated changes none.
+// submit changes the messages one by one. The first change is conditional on all the messages that the page showed, so
+// submitting an outdated page changes nothing.
 func (c tickedChange) submit(v *request) error {
 	ticks, err := parseTicks(v.request.PostForm["message"])
 	if err != nil {
@@ -144,7 +144,7 @@ func (c tickedChange) submit(v *request) error {
 	return v.redirectToOutcome(done)
 }
 
-// stopped tells how far the change has come, where the page of errors would say that nothing was changed.
+// stopped reports a partly applied change, for which the usual error page would wrongly say that nothing changed.
 func (c tickedChange) stopped(v *request, done outcome, rest []tick, err error) error {
 	refusal, ok := errors.AsType[*admin.RouteError](err)
 	if !ok || done.Count == 0 {

@@ -6,10 +6,10 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// timeline is the dot of timeline.html.
+// timeline is the template data for timeline.html.
 type timeline struct{ admin.Trace }
 
-// timelinePage reads the whole log, so nothing redirects to it and nothing polls it.
+// timelinePage shows a message's trace. Tracing reads the whole log, so this page is never polled or redirected to.
 func timelinePage(v *request) error {
 	var data timeline
 	if err := v.get(pathOf("messages", v.request.PathValue("id"), "trace"), &data.Trace); err != nil {
@@ -18,7 +18,8 @@ func timelinePage(v *request) error {
 	return v.render(view{Template: "timeline.html", Title: "Timeline", Section: "queues", Crumbs: []crumb{{"Queues", "/queues"}}, Data: &data})
 }
 
-// Places are where the message or its copies are, under the ids that they have there: a redrive gives a new one.
+// Places returns the current locations of the message or its copies, with their current IDs (a redrive assigns a new
+// ID).
 func (t *timeline) Places() []admin.Message {
 	if t.Now == nil {
 		return t.Copies
@@ -30,7 +31,7 @@ func (t *timeline) Places() []admin.Message {
 	return []admin.Message{now}
 }
 
-// Gap is the time between a step and the one before it.
+// Gap formats the time between step i and the previous step.
 func (t *timeline) Gap(i int) string {
 	if i == 0 {
 		return ""

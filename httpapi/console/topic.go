@@ -14,7 +14,7 @@ import (
 // firstDeliveries is how many pending deliveries the page of a topic shows.
 const firstDeliveries = 5
 
-// shownTopic is what all pages of a topic know of it.
+// shownTopic is the data that all pages of a topic share.
 type shownTopic struct {
 	admin.TopicDetails
 	Path          string
@@ -22,7 +22,7 @@ type shownTopic struct {
 	PublishDenied error
 }
 
-// topicView is the dot of topic.html.
+// topicView is the template data for topic.html.
 type topicView struct {
 	shownTopic
 	Subscriptions   admin.TopicSubscriptions
@@ -34,7 +34,7 @@ type topicView struct {
 	Outcome         *admin.Published
 	Edit, Subscribe action
 	cells           map[string]string
-	admin           string // the argument of --admin
+	admin           string // value of --admin in the CLI commands on the page
 
 	editSubscriptionDenied error
 }
@@ -78,7 +78,7 @@ func topicPage(v *request) error {
 	})
 }
 
-// readTopicBackground adds what does not change while the page is open.
+// readTopicBackground loads the parts of a topic's page that polling does not refresh.
 func (v *request) readTopicBackground(t *topicView) (err error) {
 	var found trouble.Selection
 	t.Unexamined = v.get("/trouble"+viewQuery{"account": t.Account, "prefix": t.Name}.With("limit", admin.MaxFindings), &found)
@@ -92,13 +92,13 @@ func (v *request) readTopicBackground(t *topicView) (err error) {
 	return v.get("/jobs"+viewQuery{"arn": t.ARN}.With("limit", firstDeliveries), &t.Deliveries)
 }
 
-// Cell is a live value of the page.
+// Cell returns the live (polled) value with the given key.
 func (t *topicView) Cell(key string) liveCell { return cellOf(t.cells, key) }
 
-// FilterLines lays a filter policy out as the trial does.
+// FilterLines formats a filter policy in the same layout as a dry run.
 func (*topicView) FilterLines(policy string) []sns.FilterLine { return sns.FilterLines(policy) }
 
-// Remedy is the command that gets the deliveries of a subscription going; empty if they are.
+// Remedy returns the CLI command that restarts a subscription's paused or failing deliveries, or "" if none is needed.
 func (t *topicView) Remedy(s admin.Subscription) string {
 	switch {
 	case s.Paused:
@@ -109,10 +109,10 @@ func (t *topicView) Remedy(s admin.Subscription) string {
 	return ""
 }
 
-// endpointLink is the dot of the template "endpoint".
+// endpointLink is the data for the template "endpoint".
 type endpointLink struct{ Text, Path string }
 
-// Endpoint has a path for a queue of this region. Nothing else is ever a link.
+// Endpoint formats a subscription's endpoint. Only a queue in this region becomes a link.
 func (t shownTopic) Endpoint(text string) endpointLink {
 	own, _ := arns.Parse(t.ARN)
 	arn, ok := arns.Parse(text)

@@ -11,7 +11,7 @@ import (
 // topicRows is the size of a page of topics, of subscriptions and of deliveries.
 const topicRows = 100
 
-// topicList is the dot of topics.html.
+// topicList is the template data for topics.html.
 type topicList struct {
 	Query      viewQuery
 	Topics     []topicRow
@@ -43,7 +43,7 @@ func topicsPage(v *request) error {
 	return v.render(view{Template: "topics.html", Title: "Topics", Section: "topics", Data: l, Every: 5 * time.Second, Live: func() live { return values }})
 }
 
-// newTopicRow makes keys of a digest: a page holds 700 of them, and names are long.
+// newTopicRow derives the cell keys from a short hash, because a page holds 700 keys and topic names are long.
 func newTopicRow(t admin.Topic) topicRow {
 	key := fmt.Sprintf("%.6x", sha256.Sum256([]byte(t.Account+"/"+t.Name)))
 	return topicRow{t, key, []liveCell{

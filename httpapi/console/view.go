@@ -12,36 +12,36 @@ import (
 	"holdfast.internal/httpapi/gzipped"
 )
 
-// view is a page that is ready to be shown.
+// view describes a page to render.
 type view struct {
-	Template string // a file of templates/
-	Data     any    // its dot
-	Status   int    // 0 is 200
+	Template string // file name in templates/
+	Data     any    // data passed to the template
+	Status   int    // HTTP status; 0 means 200
 
 	Title    string
-	Section  string  // of the navigation: overview, queues, topics, buses, schedules, alarms or cluster
-	Crumbs   []crumb // the pages above this one
-	SearchIn string  // ACCOUNT/NAME of the queue in which a MessageId is looked for first
+	Section  string  // active navigation item: overview, queues, topics, buses, schedules, alarms or cluster
+	Crumbs   []crumb // breadcrumb links to the parent pages
+	SearchIn string  // ACCOUNT/NAME of the queue that a search for a message ID tries first
 
-	Every time.Duration // between two polls of Live; 0: none
+	Every time.Duration // interval at which the browser polls Live; 0 disables polling
 	Live  func() live
 }
 
 type crumb struct{ Text, Path string }
 
-// live is what changes on a page while it is open.
+// live holds the values of a page that the browser refreshes by polling while the page is open.
 type live struct {
-	Cells map[string]string `json:"cells"` // texts, by data-live
-	Rows  []string          `json:"rows"`  // each data-row that the page would have now; nil: not watched
+	Cells map[string]string `json:"cells"` // text of each element, keyed by its data-live attribute
+	Rows  []string          `json:"rows"`  // data-row keys of the rows that the page would have now; nil if not tracked
 }
 
-// add lists a row, and sets its cells.
+// add appends a row and sets its cells, whose keys are prefixed with the row's key.
 func (l *live) add(row string, cells map[string]string) {
 	l.Rows = append(l.Rows, row)
 	l.set(row, cells)
 }
 
-// addKeyed is add for cells that have their whole keys.
+// addKeyed is like add for cells whose keys are already complete.
 func (l *live) addKeyed(row string, cells []liveCell) {
 	l.Rows = append(l.Rows, row)
 	for _, cell := range cells {
@@ -55,8 +55,8 @@ func (l *live) set(row string, cells map[string]string) {
 	}
 }
 
-// liveCell is the dot of the partial "live". A page that takes its values from the
-// same map as its polls cannot differ from them.
+// liveCell is the data for the template "live". Rendering cells from the same map that polls return keeps the initial
+// page and its updates consistent.
 type liveCell struct{ Key, Text string }
 
 func cellOf(cells map[string]string, keyParts ...string) liveCell {
@@ -64,17 +64,17 @@ func cellOf(cells map[string]string, keyParts ...string) liveCell {
 	return liveCell{key, cells[key]}
 }
 
-// poll is the answer to the script.
+// poll is the JSON response to a poll from the page's script.
 type poll struct {
 	live
 	AtMS     int64  `json:"at_ms"`
 	NotReady string `json:"not_ready"`
 }
 
-// layout is the dot of what surrounds each page.
+// layout is the data for the header and footer templates that surround every page.
 type layout struct {
 	view
-	Session     *admin.Session // nil for a stranger, who is told nothing of the rest
+	Session     *admin.Session // nil for an unauthenticated caller, for whom the fields below stay empty too
 	Node        string
 	ReadOnly    bool
 	SeesCluster bool

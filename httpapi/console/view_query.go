@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// viewQuery is the filter, order and cursor of a view, which all live in its URL.
+// viewQuery holds the filter, sort order and cursor of a view, all of which are kept in its URL.
 type viewQuery map[string]string
 
-// viewQuery takes these parameters from the request, without the blanks that pasting brings.
+// viewQuery reads the named parameters from the request, trimming any whitespace left by pasting.
 func (v *request) viewQuery(names ...string) viewQuery {
 	query := viewQuery{}
 	for _, name := range names {
@@ -18,7 +18,8 @@ func (v *request) viewQuery(names ...string) viewQuery {
 	return query
 }
 
-// With is "?…" with some parameters changed, given as names and values in turn. Empty ones are left out.
+// With returns the query string, starting with "?", after applying changes (alternating names and values). Empty
+// parameters are omitted.
 func (q viewQuery) With(changes ...any) string {
 	values := url.Values{}
 	for name, value := range q {

@@ -11,19 +11,19 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// A change to a queue takes three requests: a GET shows what it would do, the POST of that page's
-// form does it, and a GET tells the outcome. The POST looks at nothing first. It hands what the
-// page showed to the route, as conditions that the state decides in one step with the change.
+// A change to a queue takes three requests: a GET shows what it would do, a POST of that page's form performs it, and a
+// GET shows the outcome. The POST reads nothing first. It passes what the page showed to the admin route as
+// preconditions, which the state machine checks atomically with the change.
 
-// confirmation is what all pages have that ask before a change.
+// confirmation is the data shared by all pages that ask the user to confirm a change.
 type confirmation struct {
 	Queue   admin.QueueDetails
-	Key     string // new for each page
-	Denied  error  // why the visitor may not
-	Problem error  // why the form has come back
+	Key     string // random part of the idempotency key; new for each page load
+	Denied  error  // why the user may not make the change
+	Problem error  // why the previous submission was rejected
 }
 
-// prepare begins the page that asks before a route is called.
+// prepare loads the data for a page that asks for confirmation before calling route.
 func (v *request) prepare(method, route string) (confirmation, error) {
 	c := confirmation{Key: rand.Text(), Denied: v.may(method, route)}
 	if err := v.get(v.queueRef().Path(), &c.Queue); err != nil {
@@ -35,18 +35,18 @@ func (v *request) prepare(method, route string) (confirmation, error) {
 	return c, nil
 }
 
-// renderWrite shows a page about a change, with the status of its problem.
+// renderWrite renders a page about a change, with the HTTP status that corresponds to problem.
 func (v *request) renderWrite(template, title string, data any, problem error) error {
 	page := v.queueRef().subview(template, title, data)
 	page.Status = statusOf(problem)
 	return v.render(page)
 }
 
-// formKey is the same for both requests of a double click. It covers all fields beside the random
-// one: who goes back, edits the form and sends it again means another change.
+// formKey returns a form's idempotency key, which is the same for both requests of a double click. It hashes all
+// fields, not just the random one, because a user who goes back, edits and resubmits intends a new change.
 func formKey(form url.Values) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(form.Encode()))) }
 
-// write calls a route under the conditions of the form, and returns the index of its log entry.
+// write calls a route with the form's idempotency key and preconditions, and returns the index of its log entry.
 func (v *request) write(method, route string, in, out any) (index string, err error) {
 	form := v.request.PostForm
 	conditions := url.Values{"key": {formKey(form)}, "incarnation": {form.Get("incarnation")}}

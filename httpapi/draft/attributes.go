@@ -15,8 +15,8 @@ var publishAttributes = wire.Map{Query: "MessageAttributes", Entry: "entry", Key
 // maxAttributeName is the longest name of a message attribute, in bytes.
 const maxAttributeName = 256
 
-// readAttributes reads the message attributes of a publish, sorted by name. What the
-// framework of AWS would find is told to missing, under the path of the message.
+// readAttributes reads the message attributes of a publish, sorted by name. For each required member that is absent, it
+// calls missing with the member's name prefixed by path, as AWS's request validation would report it.
 func readAttributes(in wire.Input, path string, missing func(string)) ([]sns.MessageAttribute, *sns.Error) {
 	entries, _ := in.StructMap(publishAttributes)
 	var attributes []sns.MessageAttribute
@@ -53,12 +53,12 @@ func readPublishAttribute(e wire.Entry) (a sns.MessageAttribute, _ *sns.Error) {
 	return a, checkAttribute(a, wrongField)
 }
 
-// ValidAttribute reports whether a publish can have the attribute.
+// ValidAttribute reports whether the attribute is allowed in a published message.
 func ValidAttribute(a sns.MessageAttribute) bool {
 	return checkAttribute(a, a.Binary != strings.HasPrefix(a.DataType, "Binary")) == nil
 }
 
-// checkAttribute checks an attribute; wrongField says that its value came in the field of another type.
+// checkAttribute validates an attribute. wrongField is true if its value was sent in the field for another type.
 func checkAttribute(a sns.MessageAttribute, wrongField bool) *sns.Error {
 	if refusal := checkAttributeName(a.Name); refusal != nil {
 		return refusal
@@ -83,7 +83,6 @@ func checkAttribute(a sns.MessageAttribute, wrongField bool) *sns.Error {
 	return nil
 }
 
-// checkAttributeName checks the name of a message attribute.
 func checkAttributeName(name string) *sns.Error {
 	for _, c := range name {
 		if !IsNameRune(c) && c != '.' {
@@ -103,7 +102,7 @@ func checkAttributeName(name string) *sns.Error {
 	return nil
 }
 
-// IsNameRune reports whether a character may be anywhere in the name of an attribute, or in the id of an entry.
+// IsNameRune reports whether c is allowed at any position in an attribute name or a batch entry ID.
 func IsNameRune(c rune) bool {
 	return c >= '0' && c <= '9' || c >= 'A' && c <= 'Z' || c >= 'a' && c <= 'z' || c == '-' || c == '_'
 }

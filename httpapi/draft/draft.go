@@ -1,4 +1,4 @@
-// Package draft reads and checks a message to publish, for the API port and the admin port alike.
+// Package draft parses and validates a message to publish. Both the API port and the admin port use it.
 package draft
 
 import (
@@ -16,21 +16,20 @@ import (
 // maxSubject is the longest subject of a message, in characters.
 const maxSubject = 100
 
-// Draft is a message to publish as it was read.
+// Draft is a parsed message that has not been published yet.
 type Draft struct {
 	Message sns.Message
-	Whole   []byte // the parameter Message
+	Whole   []byte // the unparsed Message parameter
 
-	// A refusal fails the whole request, a failure only the entry of a batch.
+	// Refusal is an error that fails the whole request. Failure fails only this entry of a batch.
 	Refusal, Failure *sns.Error
 }
 
-// Read reads a message to publish to a topic, and checks what needs no state.
-// The errors of AWS that a batch has for single entries are failures (AWS recording
-// test_publish_batch_messages_from_sns_to_sqs).
+// Read parses a message to publish to a topic and runs the checks that need no state. Errors that AWS reports per batch
+// entry go in Draft.Failure (AWS recording test_publish_batch_messages_from_sns_to_sqs).
 //
-// stamp has what is no parameter: id, topic and trace header. missing is told the path of
-// each required member that is not there.
+// stamp supplies the fields that are not request parameters: ID, topic and trace header. missing is called with the
+// path of each required member that is absent.
 func Read(in wire.Input, stamp sns.Message, path string, missing func(string)) *Draft {
 	d := &Draft{Message: stamp}
 	var given bool
@@ -47,7 +46,7 @@ func Read(in wire.Input, stamp sns.Message, path string, missing func(string)) *
 		d.fail(sns.Invalid(sns.ReasonEmptyMessage))
 	case hasSubject && !isSubject(subject):
 		d.fail(sns.Invalid(sns.ReasonBadParameter, "Subject"))
-	case structure == "json" && len(d.Whole) <= sns.MaxLargeMessageSize: // a longer one is rejected for its size, unparsed
+	case structure == "json" && len(d.Whole) <= sns.MaxLargeMessageSize: // a longer message is rejected for its size without being parsed
 		d.readStructure()
 	default:
 		d.Message.Text = d.Whole
@@ -55,14 +54,14 @@ func Read(in wire.Input, stamp sns.Message, path string, missing func(string)) *
 	return d
 }
 
-// refuse notes the first error of the whole request.
+// refuse records the first error that fails the whole request.
 func (d *Draft) refuse(err *sns.Error) {
 	if d.Refusal == nil {
 		d.Refusal = err
 	}
 }
 
-// fail notes the first error of the entry.
+// fail records the first error that fails only this batch entry.
 func (d *Draft) fail(err *sns.Error) {
 	if d.Failure == nil {
 		d.Failure = err
@@ -74,8 +73,8 @@ func isSubject(text string) bool {
 	return text != "" && utf8.RuneCountInString(text) <= maxSubject && !control
 }
 
-// readIDs reads the ids of group and deduplication. Whether the topic wants them is
-// for the state to say.
+// readIDs reads the message group ID and the deduplication ID. The state machine checks whether the topic requires or
+// allows them.
 func (d *Draft) readIDs(in wire.Input) {
 	for _, id := range []struct {
 		name string
@@ -95,9 +94,9 @@ func (d *Draft) readIDs(in wire.Input) {
 	}
 }
 
-// readStructure takes a message apart that says another thing to each protocol. Of
-// a repeated key the last one counts; a value that is no text says nothing (AWS
-// recordings test_message_structure_json_exc, test_message_structure_json_to_sqs).
+// readStructure parses a message with MessageStructure=json, which has a separate text for each protocol. If a key is
+// repeated, the last value wins. Values that are not strings are ignored (AWS recordings
+// test_message_structure_json_exc, test_message_structure_json_to_sqs).
 func (d *Draft) readStructure() {
 	var texts map[string]json.RawMessage
 	if json.Unmarshal(d.Whole, &texts) != nil || texts == nil {
@@ -125,12 +124,12 @@ func asText(raw json.RawMessage) ([]byte, bool) {
 	return []byte(*text), true
 }
 
-// contentOverhead is about what the content of a publish has beside its text and
-// attributes. An underestimate costs a copy.
+// contentOverhead estimates the bytes that an encoded message needs beyond its text and attributes. An underestimate
+// only costs an extra copy.
 const contentOverhead = 512
 
-// Finish makes the entry of the command, and the content that travels beside it.
-// take gives an empty buffer of some capacity.
+// Finish returns the entry for the publish command and the encoded content that is sent alongside the command. take
+// returns an empty buffer with the requested capacity.
 func (d *Draft) Finish(topic sns.TopicKey, take func(int) []byte) (sns.PublishEntry, []byte) {
 	d.Message.Unfit = !sqs.ValidText(d.Message.TextFor(sns.SQS))
 	e := sns.PublishEntry{

@@ -1,5 +1,5 @@
-// Package gzipped compresses finished answers. Streams do not pass through it, so nothing
-// that they flush is held back.
+// Package gzipped compresses complete HTTP responses. Streaming responses bypass it, so their flushes are never
+// delayed.
 package gzipped
 
 import (
@@ -18,7 +18,7 @@ var writers = sync.Pool{New: func() any {
 	return w
 }}
 
-// Write answers r with body, compressed if it is large and the client takes gzip.
+// Write responds to r with body, compressed if it is large and the client accepts gzip.
 func Write(w http.ResponseWriter, r *http.Request, status int, body []byte) error {
 	w.Header().Add("Vary", "Accept-Encoding")
 	if len(body) <= threshold || !takesGzip(r) {

@@ -1,5 +1,5 @@
-// Package history gives the last three hours of queues and topics, for charts.
+// Package history provides the last three hours of queue and topic metrics, for charts.
 //
-// A Recorder is a view of a metric store, to which it adds a point for the present. The broker
-// uses its node's store. [NewRecorder] keeps a private one in memory instead.
+// A Recorder reads a metric store and appends a point for the current time. The broker uses its node's store.
+// [NewRecorder] keeps a private store in memory instead.
 package history

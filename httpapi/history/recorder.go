@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// What is kept.
+// The sampling interval and the retention limits.
 const (
 	Every     = time.Minute
 	Span      = 3 * time.Hour
@@ -29,7 +29,7 @@ const (
 	counters = 4
 )
 
-// Metrics names the values of a Point. An empty name stands for none.
+// Metrics names the values of a Point. An empty name marks an unused value.
 type Metrics [gauges + counters]string
 
 var (
@@ -37,7 +37,7 @@ var (
 	topicMetrics = Metrics{"jobs", "", "", "published_per_second", "delivered_per_second", "filtered_per_second", "failed_per_second"}
 )
 
-// Point has gauges as of a moment, and rates since the point before. NaN is not known.
+// Point holds the gauges at one moment and the rates since the previous point. NaN means unknown.
 type Point struct {
 	At     clustertime.Time
 	Values [gauges + counters]float64
@@ -46,8 +46,8 @@ type Point struct {
 // Record is the history of a queue or topic.
 type Record struct {
 	Metrics Metrics
-	Points  []Point // oldest first; on a node that is ready, the last is of now
-	Partial bool    // earlier points are missing because others were busier
+	Points  []Point // oldest first; if the node is ready, the last point is for the current time
+	Partial bool    // earlier points are missing because busier queues or topics were kept instead
 }
 
 // Node is what a Recorder reads.
@@ -61,12 +61,12 @@ type Node interface {
 	JobCensus() []sns.JobCensus
 }
 
-// Recorder gives the history of a node. It is safe for concurrent use.
+// Recorder provides the metric history of a node. It is safe for concurrent use.
 type Recorder struct {
 	node           Node
 	store          *metricstore.Store
 	queues, topics *metricstore.Chart
-	sampler        *sampler // nil: the node fills the store
+	sampler        *sampler // nil if the node fills the store itself
 
 	mu     sync.Mutex
 	totals *presentTotals
@@ -82,7 +82,7 @@ func NewView(node Node, store *metricstore.Store) *Recorder {
 	}
 }
 
-// chartNames returns the names of the store's columns, whose counters are not rates.
+// chartNames returns the store's column names, which lack the suffix _per_second because it stores counts.
 func (m Metrics) chartNames() []string {
 	for i, name := range m {
 		m[i] = strings.TrimSuffix(name, "_per_second")
@@ -90,7 +90,7 @@ func (m Metrics) chartNames() []string {
 	return m[:]
 }
 
-// Queue returns the history of a queue; false if there is no such queue.
+// Queue returns the history of a queue, or false if the queue does not exist.
 func (r *Recorder) Queue(key sqs.QueueKey) (Record, bool) {
 	q, ok := r.node.Queue(key)
 	if !ok {
@@ -101,7 +101,7 @@ func (r *Recorder) Queue(key sqs.QueueKey) (Record, bool) {
 	return r.record(queueMetrics, past, r.queues.Present(now, sqsmetrics.Reading(&q.QueueCensus, now))), true
 }
 
-// Topic returns the history of a topic; false if there is no such topic.
+// Topic returns the history of a topic, or false if the topic does not exist.
 func (r *Recorder) Topic(key sns.TopicKey) (Record, bool) {
 	t, _, ok := r.node.Topic(key, sns.SubscriptionPlace{}, 1)
 	if !ok {
@@ -114,7 +114,7 @@ func (r *Recorder) Topic(key sns.TopicKey) (Record, bool) {
 }
 
 func (r *Recorder) record(metrics Metrics, past metricstore.ChartRows, present metricstore.ChartRow) Record {
-	// A sample may have been added since the present was read.
+	// Drop any sample that was added after the current values were read.
 	rows := slices.DeleteFunc(past.Rows, func(row metricstore.ChartRow) bool { return row.At > present.At })
 	if ready, _ := r.node.Ready(); ready {
 		rows = append(rows, present)

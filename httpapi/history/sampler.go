@@ -10,16 +10,16 @@ import (
 	"holdfast.internal/internal/services/sqs/sqsmetrics"
 )
 
-// retryAfter is how soon a node that was not ready is asked again.
+// retryAfter is the delay before sampling is retried on a node that was not ready.
 const retryAfter = 2 * time.Second
 
-// sampler fills a private store.
+// sampler holds the state of a Recorder that fills its own private store.
 type sampler struct {
 	mu      sync.Mutex
-	samples metricstore.Minute // each sample counts as the next minute, whenever it is taken
+	samples metricstore.Minute // samples taken; each is stored as the next minute, regardless of the actual time
 }
 
-// NewRecorder returns one with a private store in memory, which Run or Sample fills.
+// NewRecorder returns a Recorder with a private in-memory store, which Run or Sample fills.
 func NewRecorder(node Node) *Recorder {
 	r := NewView(node, metricstore.New(sqsmetrics.Schema, snsmetrics.Schema))
 	r.sampler = &sampler{}
@@ -41,8 +41,8 @@ func (r *Recorder) Run(stop <-chan struct{}) {
 	}
 }
 
-// Sample records the present, unless the node is not ready: an old state would look like a calm one.
-// A view records nothing.
+// Sample records the current values and reports whether the node is ready. If it is not, nothing is recorded, because
+// stale state would look like inactivity. A Recorder from NewView never records anything.
 func (r *Recorder) Sample() bool {
 	ready, _ := r.node.Ready()
 	s := r.sampler

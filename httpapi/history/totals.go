@@ -7,14 +7,14 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// Adding up the present reads every queue of the cluster, and each open overview page polls for it. All callers share
-// the result for a millisecond per queuesPerMillisecond queues, up to longestReuse.
+// Computing the current totals reads every queue in the cluster, and each open overview page polls for them. So the
+// result is cached for one millisecond per queuesPerMillisecond queues, up to longestReuse.
 const (
 	queuesPerMillisecond = 20
 	longestReuse         = 5 * time.Second
 )
 
-// presentTotals is valid until it expires or the store gets another sample.
+// presentTotals caches the current totals. It is valid until it expires or the store receives another sample.
 type presentTotals struct {
 	of      func(account string) metricstore.ChartRow
 	after   metricstore.Minute

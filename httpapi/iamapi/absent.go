@@ -2,7 +2,8 @@ package iamapi
 
 import "holdfast.internal/iam"
 
-// userHasNo lists what users have at AWS only. Terraform asks before it deletes a user.
+// userHasNo returns a handler that responds with an empty list, for user resources that Holdfast does not support.
+// Terraform lists them before it deletes a user.
 func userHasNo(list string) func(*call) error {
 	return func(c *call) error {
 		if _, err := c.userOrCaller(); err != nil {
@@ -13,7 +14,7 @@ func userHasNo(list string) func(*call) error {
 	}
 }
 
-// accountHasNo lists what accounts have at AWS only.
+// accountHasNo is like userHasNo for account resources that Holdfast does not support.
 func accountHasNo(list string) func(*call) error {
 	return func(c *call) error {
 		if err := c.authorize(c.action, "*", nil); err != nil {

@@ -1,6 +1,6 @@
 package iamapi
 
-// How requests and responses name this API.
+// The API version in requests and the XML namespace of responses.
 const (
 	Version   = "2010-05-08"
 	Namespace = "https://iam.amazonaws.com/doc/2010-05-08/"
@@ -9,14 +9,14 @@ const (
 // Action is one action of the API.
 type Action struct {
 	Name   string
-	Output bool // its response has a result
+	Output bool // whether the response has a result element
 	run    func(*call) error
 }
 
-// Run carries out a request. The error is an *Error, an *iam.Error, or one of r.Gateway or r.Keyring.
+// Run executes a request. The error is an *Error, an *iam.Error, or an error from r.Gateway or r.Keyring.
 func (a Action) Run(r Request) error { return a.run(&call{Request: r, action: a.Name}) }
 
-// Actions are all that there are.
+// Actions lists all supported actions.
 var Actions = []Action{
 	{Name: "AttachUserPolicy", run: attachUserPolicy},
 	{Name: "CreateAccessKey", run: createAccessKey, Output: true},

@@ -1,8 +1,8 @@
-// Package iamapi is the part of AWS's IAM API that manages users, access keys and policies.
+// Package iamapi implements the part of the AWS IAM API that manages users, access keys and policies.
 //
-// An action reads from identities that are at least as new as its request, and writes with one
-// iam.Update. It gets at a user or a policy only through functions that ask for permission
-// first, and its Update is refused if what that permission rested on has changed meanwhile.
+// An action reads identities that are at least as recent as its request, and writes with a single iam.Update. It
+// accesses a user or policy only through functions that authorize the caller first, and its Update is rejected if the
+// data on which that authorization was based has since changed.
 //
-// HTTP, signatures and the decision itself are the affair of internal/httpapi/awsapi.
+// HTTP, signatures and the authorization decision itself are handled by package awsapi.
 package iamapi

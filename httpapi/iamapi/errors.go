@@ -8,7 +8,7 @@ import (
 
 const malformedPolicy iam.Code = "MalformedPolicyDocument"
 
-// Error is a refusal that needs no entry in the log.
+// Error is an IAM error that is detected without proposing a Raft log entry.
 type Error struct {
 	Code    iam.Code
 	Message string
@@ -19,7 +19,7 @@ func (e *Error) Error() string { return string(e.Code) + ": " + e.Message }
 // ErrorCode returns the Code.
 func (e *Error) ErrorCode() string { return string(e.Code) }
 
-// Status is the HTTP status of an error (IAM API reference, the errors of each action).
+// Status returns the HTTP status for an error code (IAM API reference, the errors of each action).
 func Status(code iam.Code) int {
 	switch code {
 	case iam.NoSuchEntity:

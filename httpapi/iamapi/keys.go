@@ -13,7 +13,7 @@ const (
 	statusInactive = "Inactive"
 )
 
-// createAccessKey gives the one answer that has a secret, which comes from here and not from the state.
+// createAccessKey is the only action that returns a secret. The secret is generated here, not read from the state.
 func createAccessKey(c *call) error {
 	u, err := c.userOrCaller()
 	if err != nil {
@@ -41,7 +41,7 @@ func listAccessKeys(c *call) error {
 	if err != nil {
 		return err
 	}
-	keys := cut(c, page, u.Keys, func(k iam.Key) string { return hex.EncodeToString([]byte(k.ID)) }) // the case of an id counts
+	keys := cut(c, page, u.Keys, func(k iam.Key) string { return hex.EncodeToString([]byte(k.ID)) }) // hex, because cut ignores case but key IDs are case-sensitive
 	writeList(c, "AccessKeyMetadata", keys, func(k iam.Key) { c.writeKey(u, k) })
 	return nil
 }
@@ -64,7 +64,7 @@ func deleteAccessKey(c *call) error {
 	return c.apply(iam.DeleteKey{Account: c.Account, User: u.Name, ID: id})
 }
 
-// getAccessKeyLastUsed does not tell a key of another account from one that does not exist.
+// getAccessKeyLastUsed treats a key of another account exactly like a key that does not exist.
 func getAccessKeyLastUsed(c *call) error {
 	id := c.required("AccessKeyId")
 	u, key := c.Identities.Key(id)

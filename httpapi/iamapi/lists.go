@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/iam"
 )
 
-// The sizes of a page (IAM API reference, MaxItems).
+// The default and maximum page sizes (IAM API reference, MaxItems).
 const (
 	defaultPage = 100
 	maxPage     = 1_000
@@ -17,8 +17,8 @@ const (
 
 func members(name string) wire.List { return wire.List{Query: name, Member: "member"} }
 
-// page is the part of a list that a request asks for. A marker holds the last name of the
-// page before, so nothing is skipped or repeated when the list changes in between.
+// page is the part of a list that a request asks for. The marker holds the last name on the previous page, so nothing
+// is skipped or repeated if the list changes between requests.
 type page struct {
 	after string
 	size  int
@@ -39,7 +39,7 @@ func (c *call) readPage() page {
 	return page{string(after), int(size)}
 }
 
-// cut returns the items of a page in the order of their names, and writes whether more follow.
+// cut returns the items of a page, sorted by name, and writes IsTruncated and Marker to the response.
 func cut[T any](c *call, p page, items []T, name func(T) string) []T {
 	items = filter(items, func(item T) bool { return iam.CompareNames(name(item), p.after) > 0 })
 	slices.SortFunc(items, func(a, b T) int { return iam.CompareNames(name(a), name(b)) })
@@ -52,7 +52,7 @@ func cut[T any](c *call, p page, items []T, name func(T) string) []T {
 	return items
 }
 
-// filter returns a new list.
+// filter returns a new slice with the items for which keep is true.
 func filter[T any](items []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !keep(item) })
 }

@@ -7,21 +7,20 @@ import (
 	"holdfast.internal/iam"
 )
 
-// reject notes a fault in the parameters, which authorize reports.
+// reject records the first parameter validation error, which authorize later returns.
 func (c *call) reject(message string) {
 	if c.invalid == nil {
 		c.invalid = &Error{iam.ValidationError, message}
 	}
 }
 
-// violate is reject in the words of AWS's validator.
+// violate is like reject, but words the error as AWS's validator does.
 func (c *call) violate(name, constraint string) {
 	member := strings.ToLower(name[:1]) + name[1:]
 	c.reject("1 validation error detected: Value at '" + member + "' failed to satisfy constraint: Member must " + constraint)
 }
 
-// optional reads a parameter that may be absent, but not empty: an empty UserName must not
-// come to mean the caller.
+// optional reads a parameter that may be absent but not empty, so that an empty UserName cannot default to the caller.
 func (c *call) optional(name, absent string) string {
 	text, ok := c.In.Text(name)
 	if !ok {
@@ -41,7 +40,7 @@ func (c *call) required(name string) string {
 	return text
 }
 
-// oneOf reads a parameter that has one of the values.
+// oneOf reads a parameter that must have one of the given values. absent is its default.
 func (c *call) oneOf(name, absent string, values ...string) string {
 	text := c.optional(name, absent)
 	if !slices.Contains(values, text) {

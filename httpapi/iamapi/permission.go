@@ -7,17 +7,17 @@ import (
 	"holdfast.internal/policy"
 )
 
-// Permission is what a request needs, with the values of its condition keys.
+// Permission is the action and resource that a request must be authorized for, with the values of its condition keys.
 type Permission struct {
 	Action       string // such as iam:CreateUser
 	Resource     string
 	ResourceTags []iam.Tag
 	RequestTags  []iam.Tag
 	TagKeys      []string
-	PolicyARN    string // that is to be attached or detached
+	PolicyARN    string // ARN of the policy being attached or detached
 }
 
-// Facts adds the condition keys of IAM's actions to those of every request.
+// Facts adds the IAM-specific condition keys to the keys that are common to all requests.
 func (p Permission) Facts(common policy.Facts) policy.Facts { return facts{p, common} }
 
 type facts struct {

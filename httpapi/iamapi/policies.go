@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/policy"
 )
 
-// policy returns the one that the request names, if the caller may do the action to it.
+// policy returns the policy that the request names, after authorizing the action on it.
 func (c *call) policy() (*iam.Policy, error) {
 	arn := c.required("PolicyArn")
 	p, missing := c.policyAt(arn)
@@ -23,8 +23,8 @@ func (c *call) policy() (*iam.Policy, error) {
 	return p, nil
 }
 
-// policyAt finds a policy of the account, or a built-in one. Only its very ARN will do, so that
-// no other spelling gets past a Deny.
+// policyAt finds a policy of the account, or a built-in policy. The ARN must match exactly, so that an alternative
+// spelling cannot bypass a Deny.
 func (c *call) policyAt(arn string) (*iam.Policy, error) {
 	p := c.Identities.Policy(c.Account, arn[strings.LastIndexByte(arn, '/')+1:])
 	if p == nil || p.ARNIn(c.Partition) != arn {
@@ -117,8 +117,8 @@ func (c *call) writePolicySummary(p *iam.Policy) {
 	c.writeTime("UpdateDate", p.Updated)
 }
 
-// checkDocument makes the checks that apply leaves to whoever proposes a policy. tooLarge is the
-// result of the size check, and old is the policy that is replaced, or nil.
+// checkDocument runs the policy checks that the state machine leaves to the proposer. tooLarge is the result of the
+// size check, and old is the policy being replaced, or nil.
 func checkDocument(document string, tooLarge *iam.Error, old *iam.Policy) error {
 	if tooLarge != nil {
 		return tooLarge
@@ -129,7 +129,7 @@ func checkDocument(document string, tooLarge *iam.Error, old *iam.Policy) error 
 	return nil
 }
 
-// writeDocument percent-encodes by RFC 3986, as AWS does: botocore does not take + for a blank.
+// writeDocument percent-encodes a policy per RFC 3986, as AWS does, because botocore does not decode + as a space.
 func (c *call) writeDocument(name, document string) {
 	c.Out.Text(name, strings.ReplaceAll(url.QueryEscape(document), "+", "%20"))
 }

@@ -70,8 +70,8 @@ func listPolicyVersions(c *call) error {
 	return nil
 }
 
-// deletePolicyVersion succeeds for an older version, which is gone already: programs delete
-// the one that they have just replaced.
+// deletePolicyVersion succeeds for an older version, although only the latest is stored, because clients delete the
+// version that they have just replaced.
 func deletePolicyVersion(c *call) error {
 	version := c.readVersion()
 	p, err := c.policy()

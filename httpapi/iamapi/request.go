@@ -9,24 +9,24 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// Request is what an action works with.
+// Request holds the input, the output and the dependencies of an action.
 type Request struct {
 	In         wire.Input
 	Out        wire.Output
 	Region     string
 	Partition  arns.Partition
-	Account    string // of the caller, and of all that it can name
-	Caller     string // name of the user; empty for the account's root
+	Account    string // the caller's account, which owns every resource that the request can name
+	Caller     string // user name of the caller; empty for the account's root
 	Identities *iam.State
 	Keyring    *keyring.Ring
 	Gateway    Gateway
 }
 
-// Gateway acts for the caller.
+// Gateway authorizes requests and commits changes on behalf of the caller.
 type Gateway interface {
 	// Authorize returns an error unless the caller has the permission.
 	Authorize(Permission) error
-	// Update is called at most once.
+	// Update commits a change. It is called at most once per request.
 	Update(iam.Update) (iam.Updated, error)
 }
 
@@ -34,12 +34,12 @@ type Gateway interface {
 type call struct {
 	Request
 	action     string
-	conditions Permission   // the values that the parameters read so far have given
-	invalid    error        // the first fault in those parameters
-	premises   []iam.Change // what has to be so still when the update is applied
+	conditions Permission   // condition key values from the parameters read so far
+	invalid    error        // first parameter validation error
+	premises   []iam.Change // preconditions that must still hold when the update is applied
 }
 
-// authorize ends the reading of parameters, and asks for an action on a resource.
+// authorize returns any error in the parameters read so far, and otherwise authorizes an action on a resource.
 func (c *call) authorize(action, arn string, tags []iam.Tag) error {
 	if err := c.In.Err(); err != nil {
 		c.reject(err.Error())
@@ -52,7 +52,7 @@ func (c *call) authorize(action, arn string, tags []iam.Tag) error {
 	return c.Gateway.Authorize(p)
 }
 
-// authorizeCreation asks for the action, and for the one that tags if the request has tags.
+// authorizeCreation authorizes the request's action and, if the request has tags, the tagging action as well.
 func (c *call) authorizeCreation(arn, tagging string) error {
 	if err := c.authorize(c.action, arn, nil); err != nil || len(c.conditions.RequestTags) == 0 {
 		return err
@@ -64,7 +64,7 @@ func (c *call) update(change iam.Change) (iam.Updated, error) {
 	return c.Gateway.Update(iam.Update{Changes: append(c.premises, change)})
 }
 
-// apply is update for an action without output.
+// apply is like update, for an action without output.
 func (c *call) apply(change iam.Change) error {
 	_, err := c.update(change)
 	return err

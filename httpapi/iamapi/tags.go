@@ -10,7 +10,7 @@ func (c *call) readTags() []iam.Tag {
 		c.conditions.RequestTags = append(c.conditions.RequestTags, iam.Tag{Key: key, Value: value})
 		c.conditions.TagKeys = append(c.conditions.TagKeys, key)
 	}
-	if invalid := iam.CheckTags(c.conditions.RequestTags); invalid != nil && c.invalid == nil { // before any policy sees them
+	if invalid := iam.CheckTags(c.conditions.RequestTags); invalid != nil && c.invalid == nil { // validate the tags before any policy condition evaluates them
 		c.invalid = invalid
 	}
 	return c.conditions.RequestTags

@@ -58,7 +58,7 @@ func listUserPolicies(c *call) error {
 	return nil
 }
 
-// attachment returns the user and the policy that the request names. The resource is the user.
+// attachment returns the user and the policy that the request names. The action is authorized on the user.
 func (c *call) attachment() (*iam.User, *iam.Policy, error) {
 	c.conditions.PolicyARN = c.required("PolicyArn")
 	u, err := c.user()

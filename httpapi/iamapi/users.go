@@ -7,10 +7,10 @@ import (
 	"holdfast.internal/iam"
 )
 
-// user returns the one that the request names, if the caller may do the action to it.
+// user returns the user that the request names, after authorizing the action on that user.
 func (c *call) user() (*iam.User, error) { return c.userNamed(c.required("UserName")) }
 
-// userOrCaller is user for the actions in which no name stands for the caller.
+// userOrCaller is like user, for actions in which an omitted UserName means the caller.
 func (c *call) userOrCaller() (*iam.User, error) {
 	name := c.optional("UserName", c.Caller)
 	if name == "" {
@@ -40,7 +40,7 @@ func createUser(c *call) error {
 	if err := c.authorizeCreation(u.ARNIn(c.Partition), "TagUser"); err != nil {
 		return err
 	}
-	if _, bounded := c.In.Text("PermissionsBoundary"); bounded { // to ignore it would allow more than was meant
+	if _, bounded := c.In.Text("PermissionsBoundary"); bounded { // ignoring a boundary would grant more than the caller intended
 		return &Error{iam.InvalidInput, "Permissions boundaries are not supported."}
 	}
 	made, err := c.update(iam.CreateUser{Account: c.Account, User: u.Name, Path: u.Path, Tags: u.Tags})
@@ -64,7 +64,7 @@ func getUser(c *call) error {
 	return nil
 }
 
-// getRoot answers as AWS does to root: tools find their account that way.
+// getRoot responds to GetUser from the account's root as AWS does. Tools use this to discover their account ID.
 func getRoot(c *call) error {
 	if err := c.authorize(c.action, c.Partition.Root(c.Account), nil); err != nil {
 		return err
@@ -79,7 +79,7 @@ func getRoot(c *call) error {
 	return nil
 }
 
-// updateUser needs the permission for the old ARN and for the new one (IAM API reference).
+// updateUser requires permission on both the old and the new ARN (IAM API reference).
 func updateUser(c *call) error {
 	u, err := c.user()
 	if err != nil {

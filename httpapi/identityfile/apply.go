@@ -29,25 +29,25 @@ type Node interface {
 type Options struct {
 	DryRun    bool
 	Prune     bool   // remove what the file does not name
-	RootKeyID string // which no user's key may have
+	RootKeyID string // access key ID of the root key, which no user's key may reuse
 }
 
-// Report says what was changed, or would be.
+// Report lists the changes that were made, or that a dry run would make.
 type Report struct {
 	Changes  []string `json:"changes"`
 	Warnings []string `json:"warnings,omitempty"`
 }
 
-// RefusedError says that a file does not fit the state. Nothing was changed, and to try again will not help.
+// RefusedError means that a file is invalid or conflicts with the state. Nothing changed, and a retry will not help.
 type RefusedError struct{ Why string }
 
 func (e *RefusedError) Error() string { return e.Why }
 
-// maxAttempts bounds how often Apply begins again because somebody else was faster, as
-// when all nodes start with the same file.
+// maxAttempts limits how often Apply tries in the face of concurrent modifications, which occur when all nodes start
+// with the same file.
 const maxAttempts = 5
 
-// Apply makes the identities of the cluster what the file says.
+// Apply updates the cluster's identities to match the file.
 func Apply(ctx context.Context, node Node, f *File, options Options) (Report, error) {
 	warnings, err := f.check(node.Settings().ARNs())
 	if err != nil {
@@ -88,7 +88,7 @@ func applyOnce(ctx context.Context, node Node, f *File, options Options) (change
 	return p.lines, nil
 }
 
-// viewer is implemented by a *cluster.Node. It is not part of Node, whose methods are released API.
+// viewer is implemented by *cluster.Node. It is separate from Node, whose method set is a released API.
 type viewer interface{ View(func(raftfsm.View)) }
 
 func momentOf(node Node) iam.Moment {
@@ -102,7 +102,7 @@ func momentOf(node Node) iam.Moment {
 	}}
 }
 
-// rehearse names the first change that the state would refuse.
+// rehearse dry-runs the plan and returns an error that names the first change that the state would reject.
 func (p *plan) rehearse(at iam.Moment) error {
 	try := func(n int) *iam.Error {
 		_, _, refusal := p.state.Apply(at, iam.Update{Changes: p.changes[:n]})

@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/policy"
 )
 
-// checker finds what is wrong with a file whatever the state is.
+// checker finds the errors in a file that do not depend on the cluster's state.
 type checker struct {
 	at       policy.Placement
 	seen     map[string]bool
@@ -22,7 +22,7 @@ type checker struct {
 }
 
 func (f *File) check(scope arns.Scope) (warnings []string, err error) {
-	if f.Accounts == nil { // pruning by it would remove everybody
+	if f.Accounts == nil { // pruning with such a file would remove every identity
 		return nil, errors.New(`the accounts list is missing: expected {"accounts": [...]}`)
 	}
 	c := checker{at: policy.Placement{Scope: scope}, seen: map[string]bool{}}
@@ -48,7 +48,7 @@ func (c *checker) user(where string, u User) {
 	}
 	for _, k := range u.Keys {
 		switch {
-		case !iam.IsKeyID(k.ID): // not repeated: it may be a secret in the wrong place
+		case !iam.IsKeyID(k.ID): // do not echo the ID, which may be a misplaced secret
 			c.fail(where, "an access key ID must have 3 to 128 characters, contain no slash, comma, equals sign or space, and not be a 12-digit number")
 		case k.SecretFile != "" || k.SecretEnv != "":
 			c.fail(where, "secret_file and secret_env are not allowed in a request to the admin port: send secret, or use holdfast identities apply")

@@ -1,7 +1,7 @@
-// Package identityfile keeps accounts, users, keys and policies in a JSON file, for those
-// who have everything in git (docs/identities.md).
+// Package identityfile manages accounts, users, keys and policies declaratively through a JSON file, for operators who
+// keep their configuration in Git (docs/identities.md).
 //
-// [Read] runs where the file and its secrets are. [Apply] runs on a node: it compares the
-// file with the state, and proposes the difference as one command, so a file holds whole
-// or not at all. [Export] goes the other way, without secrets.
+// [Read] runs on the machine that has the file and its secrets. [Apply] runs on a node: it compares the file with the
+// state and proposes the difference as a single command, so a file is applied atomically. [Export] produces a file from
+// the state, without secrets.
 package identityfile

@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/iam"
 )
 
-// Export describes a state without its secrets. Applied to that state, the file changes nothing.
+// Export returns a file that describes state, without secrets. Applying that file to the same state changes nothing.
 func Export(state *iam.State) *File {
 	f := &File{Accounts: []Account{}}
 	for _, a := range state.Accounts() {

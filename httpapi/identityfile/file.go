@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/iam"
 )
 
-// File is what there should be. Whatever it leaves out stays as it is, unless Options.Prune is set.
+// File declares the desired identities. Anything that it omits is left unchanged, unless Options.Prune is set.
 type File struct {
 	Accounts []Account `json:"accounts"`
 }
@@ -21,13 +21,13 @@ type Account struct {
 	Users    []User   `json:"users,omitempty"`
 }
 
-// Quotas are iam.Quotas and iam.StorageQuotas with their names in JSON.
+// Quotas is the JSON form of iam.Quotas and iam.StorageQuotas.
 type Quotas struct {
 	Queues int `json:"max_queues"`
 	Topics int `json:"max_topics"`
 	Rate   int `json:"max_rate"`
 
-	// A storage quota that is nil stays as it is, so that an older file or client does not lift it.
+	// A nil storage quota is left unchanged, so that an older file or client does not remove it.
 	Messages      *int `json:"max_messages,omitempty"`
 	QueueMessages *int `json:"max_queue_messages,omitempty"`
 }
@@ -55,10 +55,10 @@ func (q Quotas) storage(old iam.StorageQuotas) iam.StorageQuotas {
 	return iam.StorageQuotas{Messages: *cmp.Or(q.Messages, &old.Messages), QueueMessages: *cmp.Or(q.QueueMessages, &old.QueueMessages)}
 }
 
-// Policies are documents by their names.
+// Policies maps policy names to policy documents.
 type Policies map[string]json.RawMessage
 
-// User is a person or a program.
+// User is an IAM user, which represents a person or an application.
 type User struct {
 	Name   string            `json:"name"`
 	Path   string            `json:"path,omitempty"`
@@ -68,12 +68,12 @@ type User struct {
 	Keys   []Key             `json:"keys,omitempty"`
 }
 
-// Key is an access key. One that exists needs no secret.
+// Key is an access key. The secret may be omitted if the key already exists.
 type Key struct {
 	ID string `json:"id"`
-	// Active is usually left out, so that a file does not bring back a key that was disabled.
+	// Active is usually omitted, so that applying the file does not re-enable a key that was disabled.
 	Active     *bool  `json:"active,omitempty"`
 	Secret     string `json:"secret,omitempty"`
-	SecretFile string `json:"secret_file,omitempty"` // relative to the folder of the file
+	SecretFile string `json:"secret_file,omitempty"` // relative to the directory of the identity file
 	SecretEnv  string `json:"secret_env,omitempty"`
 }

@@ -13,13 +13,13 @@ import (
 	"holdfast.internal/policy"
 )
 
-// plan is the way from a state to what a file says.
+// plan is the list of changes that makes a state match a file.
 type plan struct {
 	Options
 	state   *iam.State
 	ring    *keyring.Ring
 	changes []iam.Change
-	lines   []string // one for each change
+	lines   []string // description of each element of changes
 }
 
 func (p *plan) add(change iam.Change, format string, args ...any) {
@@ -135,9 +135,9 @@ func (p *plan) key(account, user string, k Key) error {
 	return nil
 }
 
-// compact is a document without its layout.
+// compact returns a JSON document without insignificant whitespace.
 func compact(document []byte) string {
 	var text bytes.Buffer
-	_ = json.Compact(&text, document) // it has been parsed
+	_ = json.Compact(&text, document) // cannot fail: the document has already been parsed
 	return text.String()
 }

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/iam"
 )
 
-// prune removes what the file does not name. It comes first in a plan, which makes room
-// under the limits and lets a key go to another user.
+// prune removes everything that the file does not name. Removals come first in a plan, which frees quota for the
+// additions and lets a key move to another user.
 func (p *plan) prune(f *File, defaultAccount string) {
 	for _, old := range p.state.Accounts() {
 		a, named := find(f.Accounts, func(a Account) bool { return a.ID == old.ID })

@@ -14,7 +14,8 @@ import (
 
 const byteOrderMark = "\ufeff"
 
-// Read parses and checks the text of a file that lies in folder, and fetches the secrets that it names.
+// Read parses and validates an identity file and loads the secrets that it refers to. Relative secret paths are
+// resolved against directory.
 func Read(text []byte, directory string) (*File, error) {
 	f, err := Parse(text)
 	if err != nil {
@@ -33,10 +34,10 @@ func Read(text []byte, directory string) (*File, error) {
 	return f, err
 }
 
-// Parse reads the JSON of a file, and fetches no secret.
+// Parse parses the JSON of an identity file without loading any secrets.
 func Parse(text []byte) (*File, error) {
 	text = bytes.TrimPrefix(text, []byte(byteOrderMark))
-	// Unlike a Decoder, Unmarshal sees what follows the value.
+	// Unlike a Decoder, Unmarshal rejects trailing data after the value.
 	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage))); ok {
 		return nil, fmt.Errorf("line %d: %w", lineAt(text, syntax.Offset), syntax)
 	}
@@ -57,9 +58,9 @@ func Parse(text []byte) (*File, error) {
 	return &f, nil
 }
 
-// checkDistinct reads a value, and refuses an object that has a member twice. Package json decodes
-// the second over the first, which gives a user the policies and keys of another. It ignores the
-// case of fields, but not that of the names in a map. Policies have a check of their own.
+// checkDistinct reads a JSON value and rejects objects with duplicate members. encoding/json would decode the second
+// over the first, which could give one user the policies and keys of another. Struct field names are compared
+// case-insensitively, map keys exactly. Policy documents are checked separately.
 func checkDistinct(d *json.Decoder, isMap bool) error {
 	opening, err := d.Token()
 	if _, nested := opening.(json.Delim); !nested {
@@ -116,7 +117,7 @@ func (k *Key) fetchSecret(directory string) (err error) {
 	return err
 }
 
-// ReadSecret reads a file of one line, without the blanks around it.
+// ReadSecret reads a secret from a single-line file and trims the surrounding whitespace.
 func ReadSecret(path string) (string, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {

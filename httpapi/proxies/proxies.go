@@ -1,4 +1,4 @@
-// Package proxies reads what reverse proxies tell of a client, alike for the API port and the admin port.
+// Package proxies interprets the X-Forwarded headers of reverse proxies, for both the API port and the admin port.
 package proxies
 
 import (
@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Trusted are the networks of the proxies whose X-Forwarded headers are believed.
+// Trusted lists the networks of the proxies whose X-Forwarded headers are trusted.
 type Trusted []netip.Prefix
 
 // Contains reports whether an address is that of a trusted proxy.
@@ -15,9 +15,8 @@ func (t Trusted) Contains(address netip.Addr) bool {
 	return slices.ContainsFunc(t, func(network netip.Prefix) bool { return network.Contains(address) })
 }
 
-// Client is the peer or, behind trusted proxies, the last address in X-Forwarded-For that is none
-// of theirs. What stands before that, anybody may have written. It is empty if a proxy has named
-// something other than an address.
+// Client returns the client's address: peer or, if peer is a trusted proxy, the last address in X-Forwarded-For that is
+// not a trusted proxy. Earlier entries can be forged. It returns "" if a proxy supplied an invalid address.
 func (t Trusted) Client(peer netip.Addr, forwardedFor string) string {
 	client := peer
 	for _, hop := range slices.Backward(strings.FieldsFunc(forwardedFor, func(c rune) bool { return c == ',' })) {
@@ -32,8 +31,8 @@ func (t Trusted) Client(peer netip.Addr, forwardedFor string) string {
 	return client.String()
 }
 
-// ParseAddress reads an address, with or without a port, into the form that networks can contain.
-// What is none gives the zero Addr.
+// ParseAddress parses an IP address, with or without a port, and normalizes it for netip.Prefix.Contains. Invalid input
+// yields the zero Addr.
 func ParseAddress(text string) netip.Addr {
 	address, err := netip.ParseAddr(text)
 	if err != nil {
@@ -43,7 +42,7 @@ func ParseAddress(text string) netip.Addr {
 	return address.Unmap().WithZone("")
 }
 
-// First is the value, in X-Forwarded-Proto, -Host or -Port, of the proxy that saw the client.
+// First returns the first value of X-Forwarded-Proto, -Host or -Port, which the proxy nearest the client set.
 func First(list string) string {
 	value, _, _ := strings.Cut(list, ",")
 	return strings.TrimSpace(value)

@@ -8,22 +8,22 @@ import (
 	"holdfast.internal/policy"
 )
 
-// The bounds of a Cache.
+// The size limits of a Cache.
 const (
 	slots        = 8192
-	maxFactBytes = 1024 // of one verdict
+	maxFactBytes = 1024 // a verdict that depends on more bytes of facts is not cached
 )
 
 var seed = maphash.MakeSeed()
 
-// Cache is policy.Decide with a memory. It knows callers and resources by their addresses, so they
-// must never change; nor must the values of facts. The zero value is ready. It is safe for
-// concurrent use and takes no lock: a verdict replaces whichever had its slot.
+// Cache memoizes policy.Decide. It identifies callers and resources by pointer, so they must be immutable, as must the
+// values of facts. The zero value is ready to use. It is lock-free and safe for concurrent use: a new verdict simply
+// overwrites the previous one in its slot.
 type Cache struct {
 	slots [slots]atomic.Pointer[remembered]
 }
 
-// subject is a query without its facts.
+// subject is the cache key: a policy.Query without its facts (condition key values).
 type subject struct {
 	caller   *policy.Identity
 	resource *policy.Resource
@@ -31,7 +31,8 @@ type subject struct {
 	entitled bool
 }
 
-// remembered holds for every query of its subject that agrees in the facts that were read.
+// remembered is a cached verdict. It applies to any query with the same subject and the same values for the facts that
+// the evaluation read.
 type remembered struct {
 	subject subject
 	read    []fact
@@ -43,7 +44,7 @@ type fact struct {
 	values []string
 }
 
-// Decide answers as policy.Decide does. The query needs Facts.
+// Decide returns the same verdict as policy.Decide. q.Facts must not be nil.
 func (c *Cache) Decide(q policy.Query) policy.Verdict {
 	s := subject{q.Caller, q.Resource, q.Action, q.Entitled}
 	slot := &c.slots[maphash.Comparable(seed, s)%slots]
@@ -60,7 +61,7 @@ func (c *Cache) Decide(q policy.Query) policy.Verdict {
 	return v
 }
 
-// recorder notes which facts are read.
+// recorder wraps policy.Facts and records which facts an evaluation reads.
 type recorder struct {
 	facts policy.Facts
 	read  []fact
@@ -68,7 +69,7 @@ type recorder struct {
 }
 
 func (r *recorder) Values(key string) []string {
-	const header = 16 // of a string
+	const header = 16 // size of a string header in bytes
 	values := r.facts.Values(key)
 	r.read = append(r.read, fact{key, values})
 	r.size += header + len(key)

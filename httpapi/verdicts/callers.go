@@ -9,13 +9,13 @@ import (
 	"holdfast.internal/policy"
 )
 
-// maxCallers is how many identities Callers keeps before it begins anew.
+// maxCallers is how many identities Callers holds before it clears its cache.
 const maxCallers = 16_384
 
-// Callers gives the same Identity for a caller as long as that has not changed. The zero value is
-// ready, and safe for concurrent use.
+// Callers returns the same *policy.Identity for a caller until that caller changes. The zero value is ready to use and
+// safe for concurrent use.
 type Callers struct {
-	known sync.Map // of user or account id, *revised
+	known sync.Map // maps a user ID or account ID to *revised
 	count atomic.Int64
 }
 
@@ -24,28 +24,28 @@ type revised struct {
 	version  version
 }
 
-// version is all that an identity depends on, besides its ID.
+// version holds everything that a cached identity depends on, apart from its ID.
 type version struct {
 	partition arns.Partition
 	revision  uint64
 }
 
-// UserIn answers as policy.UserIn does.
+// UserIn is a cached policy.UserIn.
 func (c *Callers) UserIn(p arns.Partition, state *iam.State, u *iam.User) *policy.Identity {
 	return c.find(u.ID, version{p, u.Revision}, func() *policy.Identity { return policy.UserIn(p, state, u) })
 }
 
-// RootIn answers as policy.RootIn does.
+// RootIn is a cached policy.RootIn.
 func (c *Callers) RootIn(p arns.Partition, account string) *policy.Identity {
 	return c.find(account, version{partition: p}, func() *policy.Identity { return policy.RootIn(p, account) })
 }
 
-// User is UserIn for the partition aws.
+// User calls UserIn with the default partition, "aws".
 func (c *Callers) User(state *iam.State, u *iam.User) *policy.Identity {
 	return c.UserIn(arns.Default, state, u)
 }
 
-// Root is RootIn for the partition aws.
+// Root calls RootIn with the default partition, "aws".
 func (c *Callers) Root(account string) *policy.Identity { return c.RootIn(arns.Default, account) }
 
 func (c *Callers) find(id string, v version, build func() *policy.Identity) *policy.Identity {

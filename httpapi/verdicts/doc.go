@@ -1,6 +1,5 @@
-// Package verdicts remembers what package policy has worked out, in bounded memory and without
-// changing any answer.
+// Package verdicts caches the results of package policy, in bounded memory and without changing any result.
 //
-//	callers.go  users with their policies parsed
-//	cache.go    verdicts, with the facts that they have read
+//	callers.go  users with their parsed policies
+//	cache.go    authorization verdicts, with the facts (condition keys) that they depend on
 package verdicts

@@ -1,29 +1,28 @@
-// Package wire is how an action sees its request and its response, whichever
-// protocol they travel in: awsjson and awsquery implement Input and Output.
+// Package wire gives actions a protocol-independent view of their requests and responses. Packages awsjson and awsquery
+// implement its Input and Output.
 //
-// The two protocols name scalars alike. A list or a map has a name of its own
-// in each: JSON has one member for all of it, Query repeats a flattened element
-// in SQS, and has one member with elements in it in SNS (API references, request
-// and response parameters).
+// Scalars have the same names in both protocols, but lists and maps do not. JSON has one member for the whole
+// collection. Query repeats a flattened element in SQS, and nests the elements in one member in SNS (API references,
+// request and response parameters).
 package wire
 
-// List names a member that is a list.
+// List holds the names of a list member in each protocol.
 type List struct {
-	JSON   string // the member
-	Query  string // one element or, with Member, the member
-	Member string // one element in the member; empty if the list is flattened
+	JSON   string // member name in the JSON protocol
+	Query  string // element name in the Query protocol, or the enclosing member's name if Member is set
+	Member string // element name within the enclosing member; empty if the list is flattened
 }
 
-// Map names a member that maps texts to something.
+// Map holds the names of a string-keyed map member in each protocol.
 type Map struct {
-	JSON  string // the member
-	Query string // one element or, with Entry, the member
-	Entry string // one element in the member; empty if the map is flattened
-	Key   string // within the element
-	Value string // within the element
+	JSON  string // member name in the JSON protocol
+	Query string // entry name in the Query protocol, or the enclosing member's name if Entry is set
+	Entry string // entry name within the enclosing member; empty if the map is flattened
+	Key   string // name of the key within a Query entry
+	Value string // name of the value within a Query entry
 }
 
-// Pair is an entry of a map of texts.
+// Pair is an entry in a map of strings.
 type Pair struct{ Key, Value string }
 
 // Entry is an entry of a map of structures.
@@ -32,40 +31,38 @@ type Entry struct {
 	Value Input
 }
 
-// ReadError says why a request cannot be read, in words for the client.
+// ReadError explains why a request cannot be parsed. Its message is sent to the client.
 type ReadError string
 
 func (e ReadError) Error() string { return string(e) }
 
-// Input is one structure of a request. Its methods report false for what is
-// absent; an empty value is there. A value of the wrong type is absent too, and
-// Err tells.
+// Input is one structure in a request. Its methods return false for an absent member; an empty value counts as present.
+// A value of the wrong type also counts as absent, and Err then returns the type error.
 type Input interface {
 	// Text returns a scalar's text, as a copy that may be kept.
 	Text(name string) (string, bool)
-	// Bytes is Text without the copy: the bytes are only valid as long as the
-	// request is. They may hold a lone surrogate, which the caller must refuse.
+	// Bytes is like Text without the copy, so the bytes are valid only as long as the request is. They may contain a
+	// lone surrogate, which the caller must reject.
 	Bytes(name string) ([]byte, bool)
 	// Int returns a whole number.
 	Int(name string) (int64, bool)
-	// Blob returns bytes that travel in base64, as a copy that may be kept.
+	// Blob returns a base64-decoded value, as a copy that may be kept.
 	Blob(name string) ([]byte, bool)
-	// Texts returns a list of texts.
+	// Texts returns a list of strings.
 	Texts(l List) ([]string, bool)
 	// Structs returns a list of structures.
 	Structs(l List) ([]Input, bool)
-	// TextMap returns a map of texts, in the order of the request; a key that
-	// was repeated is there once, with the value that counts.
+	// TextMap returns a map of strings in request order. A repeated key appears once; which of its values wins depends
+	// on the protocol.
 	TextMap(m Map) ([]Pair, bool)
-	// StructMap returns a map of structures, in the order of the request. A
-	// repeated key is repeated.
+	// StructMap returns a map of structures in request order. Repeated keys are not merged.
 	StructMap(m Map) ([]Entry, bool)
 	// Err returns the first type error that any reader of this request found.
 	Err() error
 }
 
-// Output writes one response. Open and Close must pair; a flattened list or map
-// without anything in it must not be opened, since AWS leaves such members out.
+// Output writes one response. Each Open call needs a matching Close. An empty flattened list or map must not be opened,
+// because AWS omits such members.
 type Output interface {
 	Text(name, value string)
 	Bytes(name string, text []byte)
@@ -83,7 +80,7 @@ type Output interface {
 	CloseMember(name string)
 
 	OpenList(l List)
-	// Item adds a text to the open list.
+	// Item adds a string to the open list.
 	Item(l List, text string)
 	// OpenStruct adds a structure to the open list.
 	OpenStruct(l List)
@@ -91,7 +88,7 @@ type Output interface {
 	CloseList(l List)
 
 	OpenMap(m Map)
-	// Pair adds a text to the open map.
+	// Pair adds a string entry to the open map.
 	Pair(m Map, key, value string)
 	// PairInt adds a whole number, as text, to the open map.
 	PairInt(m Map, key string, value int64)

@@ -10,14 +10,14 @@ import (
 
 const invalidPattern = "Event pattern is not valid. Reason: "
 
-// eventPatternTexts are the texts of EventBridge that differ from those of SNS by more than their
-// beginning (AWS recording test_event_pattern).
+// eventPatternTexts holds the EventBridge messages that differ from the SNS messages by more than their prefix (AWS
+// recording test_event_pattern).
 var eventPatternTexts = map[sns.Reason]string{
 	sns.ReasonEventPatternStars:       "Rule is too complex - try using fewer wildcard characters or fewer repeating character sequences after a wildcard character",
 	sns.ReasonEventPatternNestedAffix: snsTexts[sns.ReasonAnythingButValue],
 }
 
-// EventPattern is the text of the InvalidEventPatternException for an error of sns.ParseEventPattern.
+// EventPattern returns the InvalidEventPatternException message for an error from sns.ParseEventPattern.
 func EventPattern(err error) string {
 	e, ok := errors.AsType[*sns.Error](err)
 	if !ok {

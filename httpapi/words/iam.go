@@ -2,7 +2,7 @@ package words
 
 import "holdfast.internal/iam"
 
-// IAM is the text of a refusal about identities.
+// IAM returns the client-facing message for an IAM error.
 func IAM(e *iam.Error) string {
 	text, ok := iamTexts[e.Reason]
 	if !ok {

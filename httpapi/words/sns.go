@@ -7,9 +7,9 @@ import (
 	"holdfast.internal/sns"
 )
 
-// SNS is the text of a refusal. Its sns.Where gives {attributes}, {document} and
-// {position}. Every text ends with the position, if there is one; a text that names it
-// too says it twice, as AWS does (AWS recording test_sns_filter_policy).
+// SNS returns the client-facing message for an SNS error. e.Where supplies the placeholders {attributes}, {document}
+// and {position}. The position, if any, is appended to every message, so a template that also contains {position}
+// prints it twice, as AWS does (AWS recording test_sns_filter_policy).
 func SNS(e *sns.Error) string {
 	text, ok := snsTexts[e.Reason]
 	if !ok {
@@ -20,13 +20,13 @@ func SNS(e *sns.Error) string {
 		named["attributes"] = "Attributes Reason: "
 	}
 	text = fill(text+"{position}", e.Args, named)
-	if e.Bounded && len(text) > sns.MaxArg { // nothing follows a value that may have lost its end
+	if e.Bounded && len(text) > sns.MaxArg { // cut here, so that no text follows an argument that may have been truncated
 		return strings.ToValidUTF8(text[:sns.MaxArg], "")
 	}
 	return text
 }
 
-// positionOf is the line and the column of an error, if it has them.
+// positionOf formats the line and column of an error, or returns "" if it has none.
 func positionOf(e *sns.Error) string {
 	if e.Where.Column <= 0 {
 		return ""
@@ -34,7 +34,7 @@ func positionOf(e *sns.Error) string {
 	return fmt.Sprintf(position, e.Where.Line, e.Where.Column)
 }
 
-// Violations is the text of a ValidationError, which tells all that was found.
+// Violations returns the message of a ValidationError, which lists all the violations found.
 func Violations(found []*sns.Error) string {
 	texts := make([]string, len(found))
 	for i, e := range found {
@@ -43,7 +43,7 @@ func Violations(found []*sns.Error) string {
 	return JoinViolations(texts)
 }
 
-// JoinViolations is Violations for the texts of any service.
+// JoinViolations is like Violations, but takes formatted messages from any service.
 func JoinViolations(texts []string) string {
 	if len(texts) == 1 {
 		return "1 validation error detected: " + texts[0]
@@ -53,7 +53,7 @@ func JoinViolations(texts []string) string {
 
 const position = "\n at [Source: REDACTED (`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION` disabled); line: %d, column: %d]"
 
-// Beginnings that several texts share.
+// Prefixes that several messages share.
 const (
 	invalid    = "Invalid parameter: {attributes}"
 	delivery   = invalid + "DeliveryPolicy: "
@@ -63,7 +63,7 @@ const (
 )
 
 var snsTexts = map[sns.Reason]string{
-	// Any request.
+	// Errors that any request can cause.
 	sns.ReasonBadParameter:     invalid + "{0}",
 	sns.ReasonMissingParameter: invalid + "{0} Reason: no value for required parameter",
 	sns.ReasonShortARN:         invalid + "{0} Reason: An ARN must have at least 6 elements, not {1}",
@@ -138,7 +138,7 @@ var snsTexts = map[sns.Reason]string{
 	sns.ReasonUnsubscribePending:         invalid + "SubscriptionArn Reason: Cannot unsubscribe a subscription that is pending confirmation",
 	sns.ReasonUnsubscribeUnsigned:        "Unsubscribe requires authentication",
 
-	// Functions, jobs and redrives.
+	// Lambda functions, pending deliveries and redrives.
 	sns.ReasonBadFunctionARN:    invalid + "Lambda endpoint ARN",
 	sns.ReasonUnknownFunction:   invalid + "Endpoint Reason: Holdfast has no URL for the function {0}; add NAME=URL to the lambda setting",
 	sns.ReasonNoSuchJob:         "Pending delivery does not exist",
@@ -297,7 +297,7 @@ var snsTexts = map[sns.Reason]string{
 	sns.ReasonAttributeNameTrailingDot: "Invalid message attribute name ending with character '.' was found.",
 	sns.ReasonAttributeNameDoubleDot:   "Message attribute name can not have successive '.' character.",
 
-	// Phones.
+	// SMS and mobile push.
 	sns.ReasonPushUnsupported:     "{0} is not supported by Holdfast (mobile push)",
 	sns.ReasonSMSUnsupported:      "{0} is not supported by Holdfast (SMS)",
 	sns.ReasonBadPhoneNumber:      invalid + "PhoneNumber Reason: input incorrectly formatted",

@@ -6,20 +6,20 @@ import (
 	"unicode/utf8"
 )
 
-// The bounds of decoding.
+// Limits on decoding.
 const (
 	MaxInput  = 1 << 20
 	MaxResult = 8 << 20
 	MaxSteps  = 4
-	HexBytes  = 256 // that are shown of what is no text
+	HexBytes  = 256 // bytes of binary content shown in the hex dump
 
-	maxText = 1 << 20 // of a body in HTML, with its marks and escapes
+	maxText = 1 << 20 // size limit for a body as HTML, including escapes and the marks added by Visible
 )
 
-// Limit is a bound at which decoding has stopped.
+// Limit identifies the limit that stopped decoding.
 type Limit string
 
-// The limits.
+// The limits that can stop decoding.
 const (
 	InputLimit  Limit = "input"
 	ResultLimit Limit = "result"
@@ -27,31 +27,31 @@ const (
 	TimeLimit   Limit = "time"
 )
 
-// Body is what to show of a message, or of a string in one.
+// Body is the displayable form of a message body, or of a string within a body.
 type Body struct {
 	Chain   []string // the formats from the outside in, such as base64, gzip, JSON
-	Size    int      // before decoding
-	Content []byte   // after it
-	Binary  bool     // the text is a hex dump of the beginning of Content
-	Stopped Limit    // if not empty, nothing is decoded, and Chain tells how far it came
+	Size    int      // size in bytes before decoding
+	Content []byte   // the decoded bytes
+	Binary  bool     // the displayed text is a hex dump of the beginning of Content
+	Stopped Limit    // if set, Content is left undecoded and Chain shows how far decoding got
 
-	Head, Folded []Part // the text: what is seen at once, and the rest
-	Truncated    bool   // they lack the end of the text
+	Head, Folded []Part // the displayed text: the part shown initially, and the collapsed rest
+	Truncated    bool   // Head and Folded omit the end of the text
 
-	Envelope *Envelope // the outermost that Content was in
-	Pointer  *Pointer  // that Content is
-	Strings  []String  // in JSON, those that can be decoded in turn
+	Envelope *Envelope // outermost SNS envelope that wrapped Content, if any
+	Pointer  *Pointer  // set if Content is a pointer to a payload in S3
+	Strings  []String  // JSON string values in Content that can themselves be decoded
 }
 
-// Raw shows data as it is.
+// Raw returns a Body that shows data without decoding it.
 func Raw(data []byte) Body {
 	b := Body{Size: len(data), Content: data}
 	b.setPlain(utf8.Valid(data))
 	return b
 }
 
-// Decode takes off all that it knows. MaxResult and MaxSteps bound its work, so ctx needs no
-// deadline. The end of ctx stops it only where data has grown beyond MaxInput.
+// Decode removes every encoding that it recognizes. MaxResult and MaxSteps bound its work, so ctx needs no deadline.
+// Canceling ctx stops it only after the data has expanded beyond MaxInput.
 func Decode(ctx context.Context, data []byte) Body {
 	b := Body{Size: len(data), Content: data}
 	limit := b.unwrap(ctx)
@@ -88,7 +88,7 @@ func (b *Body) unwrap(ctx context.Context) Limit {
 	}
 }
 
-// peel returns what is inside the content; format is empty if it is no wrapping.
+// peel removes one layer of encoding from the content. format is empty if no encoding is recognized.
 func (b *Body) peel() (format string, inner []byte) {
 	if format, inner := decompress(b.Content, MaxResult+1); format != "" {
 		return format, inner

@@ -1,7 +1,6 @@
-// Package bodies turns the bytes of a message into text for people: it takes off base64,
-// compression and the envelope of SNS, and indents JSON without reading its values, so that
-// numbers, order and doubled keys stay as they were sent.
+// Package bodies turns message bodies into readable text. It unwraps base64, compression and SNS envelopes, and indents
+// JSON without interpreting its values, so that numbers, key order and duplicate keys stay as they were sent.
 //
-// Anybody who may send writes its input. So it does no I/O, all its work is bounded, and what it
-// returns is plain text.
+// The input is controlled by anyone who may send a message, so the package does no I/O, bounds all its work, and
+// returns only plain text.
 package bodies

@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// decompress returns at most limit bytes; format is empty unless data is sound gzip or zlib so far.
+// decompress returns up to limit decompressed bytes. format is empty unless data is valid gzip or zlib up to there.
 func decompress(data []byte, limit int64) (format string, inner []byte) {
 	var r io.Reader
 	if z, err := gzip.NewReader(bytes.NewReader(data)); err == nil {
@@ -26,7 +26,7 @@ func decompress(data []byte, limit int64) (format string, inner []byte) {
 	return format, inner
 }
 
-// Many words, numbers and ids are valid base64. These lengths keep them text.
+// Many words, numbers and IDs are valid base64. These minimum lengths prevent them from being decoded.
 const (
 	minBase64         = 8
 	minUnpaddedBinary = 64
@@ -36,7 +36,7 @@ var base64Forms = []*base64.Encoding{
 	base64.StdEncoding.Strict(), base64.URLEncoding.Strict(), base64.RawStdEncoding.Strict(), base64.RawURLEncoding.Strict(),
 }
 
-// decodeBase64 decodes what is most likely meant as base64.
+// decodeBase64 decodes text and reports whether it was most likely intended as base64.
 func decodeBase64(text []byte) ([]byte, bool) {
 	if text = bytes.TrimSpace(text); len(text) < minBase64 {
 		return nil, false
@@ -51,7 +51,7 @@ func decodeBase64(text []byte) ([]byte, bool) {
 	return nil, false
 }
 
-// looksEncoded tells base64 of arbitrary bytes from names, paths and digests in hex.
+// looksEncoded reports whether text looks like base64 of binary data rather than a name, path or hex digest.
 func looksEncoded(text []byte) bool {
 	if bytes.HasSuffix(text, []byte("=")) {
 		return bytes.ContainsFunc(text, unicode.IsUpper)
@@ -62,6 +62,6 @@ func looksEncoded(text []byte) bool {
 			capitals++
 		}
 	}
-	// Of random bytes, 26 characters in 64 are capitals.
+	// In base64 of random bytes, 26 of every 64 characters are uppercase.
 	return len(text) >= minUnpaddedBinary && capitals >= len(text)/4 && bytes.ContainsFunc(text, unicode.IsLower)
 }

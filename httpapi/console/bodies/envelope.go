@@ -8,7 +8,7 @@ import (
 	"encoding/pem"
 )
 
-// Envelope is a notification of SNS, or claims to be one. Its texts have no marks.
+// Envelope is an SNS notification, or claims to be one. Its strings have not been sanitized with Visible.
 type Envelope struct {
 	Type, MessageID, TopicARN, Subject, Message, Timestamp string
 	SignatureVersion, Signature, SigningCertURL            string
@@ -16,10 +16,10 @@ type Envelope struct {
 	MessageAttributes map[string]struct{ Type, Value string }
 }
 
-// An envelope that exceeds one of these is shown as the JSON that it is.
+// An envelope that exceeds either limit is shown as ordinary JSON.
 const (
 	maxAttributes = 1000
-	maxFieldBytes = 32 << 10 // of the topic, subject and attributes together
+	maxFieldBytes = 32 << 10 // total size of the topic ARN, subject and attributes
 )
 
 func parseEnvelope(data []byte) *Envelope {

@@ -2,19 +2,19 @@ package bodies
 
 import "unicode/utf8"
 
-// What is beyond either of these is folded: browsers take seconds to lay out a megabyte.
+// Text beyond either limit is initially collapsed, because browsers take seconds to lay out a megabyte.
 const (
 	headLines = 200
 	headBytes = 32 << 10
 )
 
-// Part is a piece of the text, with the marks of Visible.
+// Part is a piece of the displayed text, already sanitized with Visible.
 type Part struct {
 	Text   string
-	String int // if not 0, the piece ends with this one of Body.Strings, counted from 1
+	String int // 1-based index in Body.Strings of the string that ends this part; 0 for none
 }
 
-// fold cuts a text at the end of its head, and behind each of the strings.
+// fold splits text into the visible head and the collapsed rest. It also ends a part after each decodable string.
 func fold(text []byte, strings []String) (head, folded []Part) {
 	done, next := 0, 0
 	upTo := func(end int) (parts []Part) {

@@ -8,25 +8,25 @@ import (
 
 const (
 	indentation = "  "
-	maxStrings  = 100    // that are offered for decoding
-	maxTried    = 10_000 // strings that are looked at for those
+	maxStrings  = 100    // maximum number of strings offered for decoding
+	maxTried    = 10_000 // maximum number of strings examined
 )
 
-// String is a value in JSON that is itself JSON or base64.
+// String is a JSON string value that itself contains JSON or base64.
 type String struct {
-	Key   string // the last one before it; empty if there is none
+	Key   string // nearest preceding object key; empty if there is none
 	Value []byte
-	end   int // in the indented text
+	end   int // offset of the string's end in the indented text
 }
 
-// asJSON returns an object or an array without the blanks and the byte order mark around it.
+// asJSON trims whitespace and a byte order mark from data, and reports whether the rest is a JSON object or array.
 func asJSON(data []byte) ([]byte, bool) {
 	data = bytes.Trim(bytes.TrimPrefix(data, []byte("\uFEFF")), " \t\r\n")
 	return data, len(data) > 0 && (data[0] == '{' || data[0] == '[') && utf8.Valid(data) && json.Valid(data)
 }
 
-// indent reports false if the result may exceed MaxResult. It counts first, since a megabyte that
-// is deeply nested takes gigabytes of blanks.
+// indent indents a JSON document, or returns false if the result could exceed MaxResult. It computes the size first,
+// because a megabyte of deeply nested JSON would need gigabytes of spaces.
 func indent(document []byte) ([]byte, bool) {
 	size, depth := len(document), 0
 	for i := 0; i < len(document) && size <= MaxResult; i++ {
@@ -50,7 +50,7 @@ func indent(document []byte) ([]byte, bool) {
 	return text.Bytes(), ok
 }
 
-// stringEnd is the place behind the string that begins at start, in valid JSON.
+// stringEnd returns the offset just past the string that begins at start. text must be valid JSON.
 func stringEnd(text []byte, start int) int {
 	i := start + 1
 	for ; text[i] != '"'; i++ {
@@ -61,7 +61,7 @@ func stringEnd(text []byte, start int) int {
 	return i + 1
 }
 
-// findStrings looks through indented JSON.
+// findStrings returns the decodable string values in indented JSON.
 func findStrings(text []byte) (found []String) {
 	key, end := "", 0
 	for range maxTried {
@@ -72,7 +72,7 @@ func findStrings(text []byte) (found []String) {
 		start := end + gap
 		end = stringEnd(text, start)
 		var value string
-		_ = json.Unmarshal(text[start:end], &value) // it is valid
+		_ = json.Unmarshal(text[start:end], &value) // cannot fail: text is valid JSON
 		if text[end] == ':' {
 			key = value
 		} else if data := []byte(value); isEncoded(data) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Pointer is what the extended clients of AWS send in place of a content that they have put
-// into S3. Its texts have no marks.
+// Pointer is what the AWS extended clients send in place of a payload that they have stored in S3. Its strings have not
+// been sanitized with Visible.
 type Pointer struct {
 	Bucket string `json:"s3BucketName"`
 	Key    string `json:"s3Key"`
@@ -15,13 +15,12 @@ type Pointer struct {
 
 var pointerClasses = []string{"software.amazon.payloadoffloading.PayloadS3Pointer", "com.amazon.sqs.javamessaging.MessageS3Pointer"}
 
-// IsSizeAttribute reports whether the message attribute of that name has the size of what a
-// Pointer stands for.
+// IsSizeAttribute reports whether the named message attribute holds the size of the payload that a Pointer refers to.
 func IsSizeAttribute(name string) bool {
 	return name == "ExtendedPayloadSize" || name == "SQSLargePayloadSize"
 }
 
-// maxPointer allows for the longest key of S3, 1,024 bytes, with each byte escaped.
+// maxPointer limits the size of a Pointer. It fits the longest S3 key, 1,024 bytes, with every byte escaped.
 const maxPointer = 8 << 10
 
 func parsePointer(document []byte) *Pointer {

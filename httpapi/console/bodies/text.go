@@ -33,14 +33,14 @@ func appendVisible(out []byte, r, before rune) []byte {
 	case r < ' ':
 		r += '␀'
 	case (r == joiner || r == nonJoiner) && before > unicode.MaxLatin1 && unicode.IsGraphic(before):
-		// a part of an emoji, or of a word in Persian or Hindi
+		// Keep a joiner that is part of an emoji, or of a word in Persian or Hindi.
 	case unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp):
 		return fmt.Appendf(out, "⟨%U⟩", r)
 	}
 	return utf8.AppendRune(out, r)
 }
 
-// fit returns how many bytes of text take at most limit bytes in HTML, with the marks of Visible.
+// fit returns the length of the longest prefix of text that fits in limit bytes after Visible and HTML escaping.
 func fit(text []byte, limit int) (end int) {
 	const escaped = len("&amp;") // the longest escape of html/template
 	var shown []byte
@@ -61,7 +61,7 @@ func fit(text []byte, limit int) (end int) {
 	return end
 }
 
-// Field is Visible for a value that shares a page with many others. It truncates a long one.
+// Field is like Visible but truncates long text, for values that share a page with many others.
 func Field(text string) string {
 	const maxField = 64 << 10
 	if end := fit([]byte(text), maxField); end < len(text) {
@@ -70,7 +70,7 @@ func Field(text string) string {
 	return Visible(text)
 }
 
-// Preview is the beginning of a text on one line, with the marks of Visible.
+// Preview returns the beginning of text on a single line, sanitized with Visible.
 func Preview(text string) string {
 	beginning := fmt.Sprintf("%.*s", PreviewLength, text)
 	line := Visible(strings.Join(strings.FieldsFunc(beginning, isWhitespace), " "))
@@ -82,7 +82,7 @@ func Preview(text string) string {
 
 func isWhitespace(r rune) bool { return r == ' ' || r == '\t' || r == '\n' || r == '\r' }
 
-// isReadable reports whether bytes that were decoded are text.
+// isReadable reports whether decoded bytes are printable text.
 func isReadable(data []byte) bool {
 	return utf8.Valid(data) && !bytes.ContainsFunc(data, func(r rune) bool { return unicode.IsControl(r) && !isWhitespace(r) })
 }

@@ -1,6 +1,6 @@
-// Package chart works out where the lines and labels of a chart over time go. It is pure; a
-// template makes the SVG. All places are in percent of the plot, from its top left corner, so
-// that a chart takes any width while its text keeps its size.
+// Package chart computes the positions of the lines and labels of a time series chart. It does no I/O; a template
+// produces the SVG. All positions are percentages of the plot area, measured from its top left corner, so that a chart
+// scales to any width while its text keeps its size.
 package chart
 
 import (
@@ -10,14 +10,14 @@ import (
 	"time"
 )
 
-// Axis is a stretch of time, in milliseconds since the Unix epoch.
+// Axis is the time range of a chart, in Unix milliseconds.
 type Axis struct {
 	From, To int64
-	step     int64 // between ticks
+	step     int64 // milliseconds between axis ticks
 }
 
-// NewAxis returns the shortest of the usual stretches up to now that has room for what began
-// at first: the few minutes of a young node would be lost in three hours.
+// NewAxis returns the shortest standard time range that ends at now and includes first, so that the few minutes of data
+// from a new node are not lost on a three-hour axis.
 func NewAxis(first, now int64) Axis {
 	const ticks = 3
 	var step int64
@@ -29,10 +29,10 @@ func NewAxis(first, now int64) Axis {
 	return Axis{From: now - ticks*step, To: now, step: step}
 }
 
-// X is the place of a moment.
+// X returns the horizontal position of a timestamp, in percent.
 func (a Axis) X(ms int64) float64 { return percent(float64(ms-a.From), float64(a.To-a.From)) }
 
-// Ticks are the round moments on the axis.
+// Ticks returns the timestamps of the axis ticks, which are multiples of the step.
 func (a Axis) Ticks() (ticks []int64) {
 	for ms := a.From - a.From%a.step + a.step; ms <= a.To; ms += a.step {
 		ticks = append(ticks, ms)
@@ -40,8 +40,8 @@ func (a Axis) Ticks() (ticks []int64) {
 	return ticks
 }
 
-// Path is the d attribute of a line through values, on a scale from 0 to top. It breaks off
-// at nil, and where two times are more than gap apart. A lone value is a dot.
+// Path returns the d attribute of an SVG path through values, on a scale from 0 to top. The line is interrupted at nil
+// values and where two times are more than gap apart. An isolated value is drawn as a dot.
 func (a Axis) Path(times []int64, values []*float64, top float64, gap time.Duration) string {
 	var d strings.Builder
 	for i, value := range values {
@@ -58,7 +58,7 @@ func (a Axis) Path(times []int64, values []*float64, top float64, gap time.Durat
 	return d.String()
 }
 
-// Top returns the end of a scale with room for highest: a round number of units, whose half is whole.
+// Top returns the maximum of a y-axis that fits highest: a round, even multiple of unit.
 func Top(highest, unit float64) float64 {
 	for decade := unit; ; decade *= 10 {
 		for _, n := range []float64{2, 4, 6, 10} {
