@@ -11,14 +11,14 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// Defaults of an ephemeral node, of which many run side by side, and often on a small tmpfs.
+// Defaults for ephemeral nodes, which often run many at a time and on a small tmpfs.
 const (
 	ephemeralAddress = "127.0.0.1:0"
 	ephemeralReserve = 16 << 20
 )
 
-// settleEphemeral refuses what shows that the node's data are meant to last, and puts in the
-// defaults of an ephemeral node. It has no folder until makeEphemeralDir.
+// settleEphemeral applies the defaults of --ephemeral, and rejects flags that imply persistent data. The node has no
+// data directory until makeEphemeralDir is called.
 func (f *serveFlags) settleEphemeral(parsed *kong.Context) error {
 	if !f.Ephemeral {
 		return nil
@@ -29,9 +29,9 @@ func (f *serveFlags) settleEphemeral(parsed *kong.Context) error {
 		conflict = "expect-data"
 	case len(f.Cluster) > 0:
 		conflict = "cluster"
-	case f.BackupDir != "": // its schedule removes older backups
+	case f.BackupDir != "": // scheduled backups would delete older backups in that directory
 		conflict = "backup-dir"
-	case data == fromEnvironment && f.sourceOf(parsed, "ephemeral") == fromCommandLine: // the image has HOLDFAST_DATA
+	case data == fromEnvironment && f.sourceOf(parsed, "ephemeral") == fromCommandLine: // no conflict: the container image always sets HOLDFAST_DATA
 	case data != fromDefault:
 		conflict = "data"
 	}
@@ -52,7 +52,7 @@ func (f *serveFlags) settleEphemeral(parsed *kong.Context) error {
 	return nil
 }
 
-// makeEphemeralDir gives the node a new folder. That is the only one that it ever removes.
+// makeEphemeralDir creates a temporary data directory. It is the only data directory that a node ever deletes.
 func (f *serveFlags) makeEphemeralDir(log *slog.Logger) error {
 	dir, err := os.MkdirTemp("", "holdfast-ephemeral-")
 	if err != nil {
@@ -64,7 +64,7 @@ func (f *serveFlags) makeEphemeralDir(log *slog.Logger) error {
 	return nil
 }
 
-// flagSource is where the value of a flag is from.
+// flagSource identifies where a flag's value came from.
 type flagSource string
 
 const (

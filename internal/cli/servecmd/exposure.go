@@ -19,7 +19,7 @@ func (f *serveFlags) clientPorts() []portFlag {
 	return []portFlag{{"--listen", f.Listen}, {"--admin", f.Admin}}
 }
 
-// exposedPort is flag and address of a port that is open to the network; empty if none is.
+// exposedPort returns the flag and address of the first client port that is not on loopback, or "" if there is none.
 func (f *serveFlags) exposedPort() string {
 	for _, port := range f.clientPorts() {
 		if host, _ := peer.SplitAddress(port.address); !cmdutil.IsLoopback(host) {
@@ -29,10 +29,10 @@ func (f *serveFlags) exposedPort() string {
 	return ""
 }
 
-// neverOpen reports whether the node must serve nobody unverified, whatever its state says.
+// neverOpen reports whether the node must reject unauthenticated requests, regardless of the access setting.
 func (f *serveFlags) neverOpen() bool { return !f.Insecure && f.exposedPort() != "" }
 
-// seedAccess is the setting access of a new cluster.
+// seedAccess returns the initial value of the "access" setting for a new cluster.
 func (f *serveFlags) seedAccess() raftfsm.PolicyMode {
 	if f.neverOpen() || !f.Insecure && f.RootAccessKey != "" {
 		return raftfsm.PoliciesEnforce
@@ -40,10 +40,10 @@ func (f *serveFlags) seedAccess() raftfsm.PolicyMode {
 	return raftfsm.PoliciesOpen
 }
 
-// bringsKeys reports whether somebody can sign in although the state has no users.
+// bringsKeys reports whether the flags supply access keys, so that clients can authenticate before any user is stored.
 func (f *serveFlags) bringsKeys() bool { return f.RootAccessKey != "" || f.Identities != "" }
 
-// checkExposure refuses to make a cluster that nobody can sign in to.
+// checkExposure rejects a new, network-reachable cluster that requires authentication but has no access key.
 func (f *serveFlags) checkExposure() error {
 	for _, port := range f.clientPorts() {
 		if _, err := peer.SplitAddress(port.address); err != nil {
@@ -57,7 +57,7 @@ func (f *serveFlags) checkExposure() error {
 	return nil
 }
 
-// checkAccess refuses flags that do not go with the state of a node that has one.
+// checkAccess rejects flags that conflict with the access setting and users in the node's existing state.
 func (f *serveFlags) checkAccess(node *cluster.Node) error {
 	switch enforced := node.Settings().Access == raftfsm.PoliciesEnforce; {
 	case !enforced && f.neverOpen():
@@ -69,8 +69,8 @@ func (f *serveFlags) checkAccess(node *cluster.Node) error {
 	return nil
 }
 
-// checkMemberAccess is checkAccess for a member, whose state may be missing or old at its start: it
-// refuses only by one that has caught up. Meanwhile the ports keep to neverOpen.
+// checkMemberAccess is checkAccess for a cluster member, whose state may be missing or stale at startup. It returns an
+// error only after the node has caught up. Until then, the ports enforce neverOpen.
 func (f *serveFlags) checkMemberAccess(ctx context.Context, node *cluster.Node) error {
 	for {
 		if node.AwaitFormed(ctx) == nil {
@@ -87,7 +87,8 @@ func (f *serveFlags) checkMemberAccess(ctx context.Context, node *cluster.Node) 
 	}
 }
 
-// watchAccess refuses the start of a node that is alone, and ends a member once it knows enough.
+// watchAccess runs checkAccess at once on a single node. On a cluster member it runs the check in the background, and
+// stops the node if the check fails.
 func (b *broker) watchAccess(ctx context.Context, f *serveFlags) error {
 	if b.peerPort == nil {
 		return f.checkAccess(b.node)

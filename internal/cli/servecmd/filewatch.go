@@ -8,7 +8,7 @@ import (
 // fileWatch notices changes in the contents of a few small files.
 type fileWatch struct {
 	paths    []string
-	seen     []string // at the last look
+	seen     []string // file contents at the previous poll
 	reported []string
 }
 
@@ -18,8 +18,8 @@ func watchFiles(paths ...string) *fileWatch {
 	return w
 }
 
-// changed reports each change once, when two looks in a row have found the same: a
-// chain of certificates that is still being written reads as a shorter one.
+// changed reports each change once, after two consecutive polls have read the same contents. Otherwise a partly written
+// certificate chain could be mistaken for a complete, shorter chain.
 func (w *fileWatch) changed() bool {
 	before := w.seen
 	w.seen = w.read()
@@ -30,7 +30,7 @@ func (w *fileWatch) changed() bool {
 	return true
 }
 
-// read takes a file that cannot be read for empty.
+// read returns the contents of the files. An unreadable file counts as empty.
 func (w *fileWatch) read() (contents []string) {
 	for _, path := range w.paths {
 		data, _ := os.ReadFile(path)

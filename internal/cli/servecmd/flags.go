@@ -17,8 +17,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// serveFlags is all that can be said about a node before it runs. Those of the
-// group "settings" only seed the replicated settings when a cluster forms.
+// serveFlags is the startup configuration of a node. Flags in the "settings" group only supply the initial replicated
+// settings when a cluster is bootstrapped.
 type serveFlags struct {
 	Config      configFlag `placeholder:"FILE" help:"Read flags from a YAML or JSON file whose keys are flag names."`
 	PrintConfig bool       `help:"Validate the configuration, print it as JSON and exit."`
@@ -86,15 +86,14 @@ type serveFlags struct {
 	TestSnapshotEntries uint64           `group:"test" default:"0" placeholder:"N" help:"Take a snapshot every N log entries."`
 	TestRetainLog       cmdutil.ByteSize `group:"test" placeholder:"SIZE" help:"Amount of Raft log to retain for lagging members."`
 
-	file ConfigFile // what Config names
+	file ConfigFile // contents of the --config file
 
-	masterKeys *keyring.Ring // what MasterKeyFile holds
+	masterKeys *keyring.Ring // keys read from --master-key-file
 
-	leftovers *leftovers // of Ephemeral and PortFile
+	leftovers *leftovers // removes the ephemeral data directory and the port file on exit
 }
 
-// minMemory is the least that --memory may be: below it a node is full before it
-// has a queue.
+// minMemory is the smallest allowed --memory. With less, a node would reach its limit before it had any queue.
 const minMemory = 64 << 20
 
 // NodeForm matches a valid node name.
@@ -161,8 +160,7 @@ func (f *serveFlags) Validate() error {
 	return f.checkExposure()
 }
 
-// seed is the settings that a cluster forms with. They keep the rules of
-// `settings set`.
+// seed returns the initial settings of a new cluster, validated by the same rules as `holdfast settings set`.
 func (f *serveFlags) seed() (raftfsm.Settings, error) {
 	seed := raftfsm.DefaultSettings()
 	seed.TestMode, seed.Access = f.TestMode, f.seedAccess()
@@ -197,8 +195,8 @@ func (f *serveFlags) seed() (raftfsm.Settings, error) {
 	return seed, delivery.Rules(seed.Delivery).Check()
 }
 
-// checkOrigins spells each --cors-origin as browsers do: in lower case, without a default port or
-// a slash at the end.
+// checkOrigins validates each --cors-origin and normalizes it to the form that browsers send: lower case, without a
+// default port or trailing slash.
 func (f *serveFlags) checkOrigins() error {
 	defaultPorts := map[string]string{"http": ":80", "https": ":443"}
 	neverSent := func(r rune) bool { return r == '*' || r > unicode.MaxASCII }

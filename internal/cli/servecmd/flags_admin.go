@@ -11,7 +11,7 @@ import (
 	webconsole "holdfast.internal/httpapi/console"
 )
 
-// adminFlags say who gets in on the admin port.
+// adminFlags configure access to the admin port.
 type adminFlags struct {
 	AdminAuth    string          `enum:"auto,always" default:"auto" placeholder:"auto|always" help:"When the admin port requires an access key or token: auto exempts loopback and --insecure; always exempts nothing (default: ${default})."`
 	AdminHost    []string        `placeholder:"NAME" help:"Host names that the admin port accepts in addition to its IP addresses, localhost, the names in --admin-tls-cert and the host of --public-url."`
@@ -32,7 +32,7 @@ func (f *adminFlags) checkAdmin() error {
 	return nil
 }
 
-// adminAccess says who gets in on the admin port, and warns if that is the whole network.
+// adminAccess returns the admin port's access rules, and warns if the port is unauthenticated on a network address.
 func (b *broker) adminAccess(f *serveFlags) admin.Access {
 	address, isTCP := b.adminPort.Addr().(*net.TCPAddr)
 	loopback, lenient := isTCP && address.IP.IsLoopback(), f.AdminAuth != "always"

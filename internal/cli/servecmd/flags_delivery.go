@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// deliveryFlags seed the settings by which topics call endpoints (docs/endpoints.md).
+// deliveryFlags supply the initial settings for deliveries from topics to endpoints (docs/endpoints.md).
 type deliveryFlags struct {
 	SNSHTTPPolicy  string        `name:"sns-http-policy" enum:"aws,guide" default:"aws" placeholder:"aws|guide" help:"Retry schedule for HTTP subscriptions without a DeliveryPolicy: aws is 3 retries in a minute; guide is 50 in about 40 minutes (default: ${default})."`
 	SNSHTTPTimeout time.Duration `name:"sns-http-timeout" default:"15s" placeholder:"DURATION" help:"Timeout of one delivery attempt (default: ${default})."`
@@ -47,10 +47,10 @@ func (f *deliveryFlags) deliverySettings() ([]raftfsm.NamedSetting, error) {
 	}, nil
 }
 
-// caSetting is typed as the name of a file, and holds what is in it: other nodes do not have the file.
+// caSetting is given as a file name but stores the file's contents, because other nodes do not have the file.
 const caSetting = "sns-ca"
 
-// SettingValue is the value that what the operator typed stands for.
+// SettingValue converts an operator's input to the value to store. For sns-ca, it returns the named file's contents.
 func SettingValue(name, typed string) (string, error) {
 	if name != caSetting || typed == "" {
 		return typed, nil
@@ -65,7 +65,7 @@ func SettingValue(name, typed string) (string, error) {
 	return string(content), nil
 }
 
-// setCommand is the command line that puts a flag in force in a cluster that has formed without it.
+// setCommand returns the `holdfast settings set` command that applies a flag's value to an existing cluster.
 func (f *serveFlags) setCommand(admin string, given raftfsm.NamedSetting) string {
 	if given.Name == caSetting {
 		given.Value = f.SNSCA

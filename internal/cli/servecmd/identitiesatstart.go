@@ -14,7 +14,7 @@ import (
 // identitiesRetry is the time between two attempts to apply --identities.
 const identitiesRetry = 250 * time.Millisecond
 
-// readIdentities reads the file of --identities with its secrets; nil without the flag.
+// readIdentities reads the --identities file and the secrets it refers to. It returns nil if the flag is not set.
 func (f *serveFlags) readIdentities() (*identityfile.File, error) {
 	if f.Identities == "" {
 		return nil, nil
@@ -30,9 +30,9 @@ func (f *serveFlags) readIdentities() (*identityfile.File, error) {
 	return file, nil
 }
 
-// applyIdentities applies a file as soon as the cluster lets it. A node that is alone tries
-// before it serves, so that its first client finds its key. A file that the state refuses
-// does not end the node: its other users are still to be served.
+// applyIdentities applies the --identities file as soon as the cluster is ready. A single node makes its first attempt
+// before it serves, so that the first client's key already exists. A rejected file does not stop the node, which must
+// still serve its existing users.
 func (b *broker) applyIdentities(ctx context.Context, file *identityfile.File, rootKeyID string) {
 	var told string
 	settle := func() bool {

@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// leftovers are the files that a node removes at its end, which may come on any goroutine.
+// leftovers lists the files to remove when the node exits. Any goroutine may trigger the exit.
 type leftovers struct {
 	mu       sync.Mutex
 	removals []func() error
@@ -17,7 +17,7 @@ func (l *leftovers) add(remove func() error) {
 	l.removals = append(l.removals, remove)
 }
 
-// remove removes them, in the order in which they were added. A nil l has none.
+// remove deletes the files in the order in which they were added. It does nothing if l is nil.
 func (l *leftovers) remove(log *slog.Logger) {
 	if l == nil {
 		return

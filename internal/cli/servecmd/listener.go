@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	// acceptAgain is how long a port rests when it could not accept.
+	// acceptAgain is the delay before a failed Accept is retried.
 	acceptAgain = 100 * time.Millisecond
 
-	// acceptRemind is how often it is logged that it cannot.
+	// acceptRemind is the minimum interval between log messages about failed Accept calls.
 	acceptRemind = time.Minute
 )
 
-// maxConnections is how many connections the API port may have: at most three in
-// four of the process's file descriptors. The log, the other members and the admin
-// port need the rest; a log that cannot open its next segment ends the node.
+// maxConnections returns the connection limit of the API port: at most three quarters of the process's file
+// descriptors. The rest are left for the Raft log, peers and the admin port, because the node exits if it cannot open
+// the next log segment.
 func maxConnections() int {
 	const most = 100_000
 	var limit syscall.Rlimit
@@ -29,13 +29,12 @@ func maxConnections() int {
 	return int(min(limit.Cur/4*3, most))
 }
 
-// retryingListener goes on when a connection could not be accepted for want of file
-// descriptors or memory. Otherwise a client that opens many connections could end
-// the node: what serves a port ends with the first error.
+// retryingListener retries Accept when file descriptors or memory run out. A server stops at the first Accept error, so
+// a client could otherwise shut down the node by opening many connections.
 type retryingListener struct {
 	net.Listener
 	log  *slog.Logger
-	said time.Time // when it was logged last; Accept has one caller
+	said time.Time // time of the last logged failure; needs no lock, as only one goroutine calls Accept
 }
 
 // Accept implements net.Listener.
@@ -53,7 +52,7 @@ func (l *retryingListener) Accept() (net.Conn, error) {
 	}
 }
 
-// isPassing reports whether an error of Accept is none of the listener itself.
+// isPassing reports whether an Accept error is transient, rather than a failure of the listener itself.
 func isPassing(err error) bool {
 	for _, passing := range []error{
 		syscall.EMFILE, syscall.ENFILE, syscall.ENOBUFS, syscall.ENOMEM, syscall.ECONNABORTED,
@@ -65,8 +64,8 @@ func isPassing(err error) bool {
 	return false
 }
 
-// portURL is the URL of a port. One that listens on all addresses has none that others
-// could use; on loopback it is reached at least by this machine.
+// portURL returns the URL of a listener. Clients cannot connect to a wildcard address, so it is replaced by 127.0.0.1,
+// which works at least from this machine.
 func portURL(scheme string, address net.Addr) string {
 	text := address.String()
 	if at, err := netip.ParseAddrPort(text); err == nil && at.Addr().IsUnspecified() {

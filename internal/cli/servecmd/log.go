@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/internal/lib/redact"
 )
 
-// newLogger logs to w: text when format says so or, format being empty, when w
-// is a terminal; JSON otherwise. Durations are texts such as "1.5s" in both.
+// newLogger returns a logger that writes to w. It writes text if format is "text", or if format is empty and w is a
+// terminal, and JSON otherwise. Both formats write durations as strings such as "1.5s".
 func newLogger(w io.Writer, format, level string) (*slog.Logger, error) {
 	var options slog.HandlerOptions
 	var least slog.Level
@@ -36,7 +36,7 @@ func isTerminal(w io.Writer) bool {
 	return ok && isatty.IsTerminal(file.Fd())
 }
 
-// spellDuration gives a duration its unit, which JSON would leave out.
+// spellDuration formats a duration attribute as a string with a unit. The JSON handler would write a bare number.
 func spellDuration(_ []string, a slog.Attr) slog.Attr {
 	if a.Value.Kind() == slog.KindDuration {
 		a.Value = slog.StringValue(a.Value.Duration().String())
@@ -52,7 +52,7 @@ func redactURLs(a slog.Attr) slog.Attr {
 		text = a.Value.String()
 	case slog.KindAny:
 		if err, ok := a.Value.Any().(error); ok {
-			text = fmt.Sprint(err) // which survives a nil pointer
+			text = fmt.Sprint(err) // unlike err.Error(), Sprint does not panic on a nil pointer
 		}
 	default:
 	}

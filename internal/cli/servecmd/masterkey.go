@@ -27,7 +27,8 @@ func (f *serveFlags) startsEmpty() bool {
 	return !f.ExpectData && len(entries) == 0 && (err == nil || errors.Is(err, fs.ErrNotExist))
 }
 
-// masterKeyReader returns nil unless --master-key-file is a regular file: a pipe can be read only once.
+// masterKeyReader returns a function that rereads --master-key-file. It returns nil unless that is a regular file,
+// because a pipe can be read only once.
 func (f *serveFlags) masterKeyReader() func() (*keyring.Ring, error) {
 	if info, err := os.Stat(f.MasterKeyFile); err != nil || !info.Mode().IsRegular() {
 		return nil
@@ -38,7 +39,7 @@ func (f *serveFlags) masterKeyReader() func() (*keyring.Ring, error) {
 // ErrEncryptNeedsKey rejects --encrypt without a master key.
 var ErrEncryptNeedsKey = errors.New("--encrypt requires --master-key-file")
 
-// ReadMasterKeyFile returns nil for an empty path.
+// ReadMasterKeyFile parses the master keys in the file at path. It returns nil if path is empty.
 func ReadMasterKeyFile(path string) (*keyring.Ring, error) {
 	if path == "" {
 		return nil, nil

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// members are the nodes that --cluster names.
+// members parses and validates the nodes listed in --cluster.
 func (f *serveFlags) members() ([]peer.Target, error) {
 	var members []peer.Target
 	for _, text := range f.Cluster {
@@ -29,7 +29,7 @@ func (f *serveFlags) members() ([]peer.Target, error) {
 	return members, nil
 }
 
-// checkCluster checks the flags of a member.
+// checkCluster validates --cluster and the related peer flags.
 func (f *serveFlags) checkCluster() error {
 	members, err := f.members()
 	if err != nil {
@@ -59,16 +59,15 @@ func (f *serveFlags) checkCluster() error {
 	return nil
 }
 
-// checkPeerPort refuses to listen where nobody looks for this member: the others dial
-// its address in --cluster. Both may differ behind a proxy or a translation of
-// addresses, but not in the port alone.
+// checkPeerPort rejects a --peer address that the other members would not reach: they dial this node's address in
+// --cluster. The two addresses may differ behind a proxy or NAT, but not in the port alone.
 func (f *serveFlags) checkPeerPort(members []peer.Target) error {
 	listens, told := f.peerAddress(members), addressOf(members, f.Node)
 	if _, err := peer.SplitAddress(listens); err != nil {
 		return fmt.Errorf("--peer %q: expected HOST:PORT", f.Peer)
 	}
 	host, port, _ := net.SplitHostPort(listens)
-	toldHost, toldPort, _ := net.SplitHostPort(told) // --cluster was checked
+	toldHost, toldPort, _ := net.SplitHostPort(told) // members() has already validated this address
 	switch {
 	case toldPort == "0":
 		return fmt.Errorf("--cluster: other members cannot connect to port 0: specify the peer port of %q", f.Node)
@@ -78,8 +77,8 @@ func (f *serveFlags) checkPeerPort(members []peer.Target) error {
 	return nil
 }
 
-// checkLoopback refuses to talk in the clear over a network: whoever reaches the
-// peer port could write to the log.
+// checkLoopback rejects unencrypted peer traffic on non-loopback addresses, because anyone who could reach the peer
+// port could write to the Raft log.
 func (f *serveFlags) checkLoopback(members []peer.Target) error {
 	addresses := []string{f.peerAddress(members)}
 	for _, m := range members {
@@ -93,7 +92,7 @@ func (f *serveFlags) checkLoopback(members []peer.Target) error {
 	return nil
 }
 
-// peerAddress is where this member's peer port listens.
+// peerAddress returns the listen address of this node's peer port.
 func (f *serveFlags) peerAddress(members []peer.Target) string {
 	if f.Peer != "" {
 		return f.Peer
@@ -110,7 +109,7 @@ func addressOf(members []peer.Target, name string) string {
 	return ""
 }
 
-// peerCredentials are how members prove who they are; nil in the clear.
+// peerCredentials loads the mTLS credentials for peer traffic. It returns nil for a single node or --insecure-peers.
 func (f *serveFlags) peerCredentials(log *slog.Logger) (*peer.Credentials, error) {
 	if f.InsecurePeers || len(f.Cluster) == 0 {
 		return nil, nil

@@ -16,17 +16,15 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// limitMemory returns the limit of the state: what --memory gave, or else half of
-// what the process may use.
+// limitMemory returns the memory limit for the broker's state: --memory, or else half of the available memory.
 //
-// It also has the garbage collector run earlier rather than let garbage fill the
-// rest: left alone, it waits until the heap is twice what is alive. At 1.5 times, a
-// node that was filled up to its limit took as much CPU and a sixth less RAM. A
-// GOMEMLIMIT is never raised, and beside --memory it holds as it is.
+// It also sets Go's soft memory limit to 1.5 times that value. By default the garbage collector waits until the heap is
+// twice the live size; at 1.5 times, a full node used the same CPU and a sixth less RAM. An explicit GOMEMLIMIT is
+// never raised, and is left unchanged if --memory is also set.
 func limitMemory(given cmdutil.ByteSize, log *slog.Logger) cmdutil.ByteSize {
 	available, source := host.Memory()
 	byHand, goLimit := os.Getenv("GOMEMLIMIT") != "", debug.SetMemoryLimit(-1)
-	// Nobody is killed above GOMEMLIMIT, so a tiny one is no reason to refuse all sends.
+	// GOMEMLIMIT is only a soft limit, so a tiny value must not make the node throttle every send.
 	if soft := max(goLimit, 2*minMemory); byHand && soft < available {
 		available, source = soft, "GOMEMLIMIT"
 	}
@@ -49,22 +47,21 @@ func limitMemory(given cmdutil.ByteSize, log *slog.Logger) cmdutil.ByteSize {
 	return cmdutil.ByteSize(state)
 }
 
-// requestBudget is how many bytes of large requests may be under way beside a state of
-// that limit. Each is in memory several times: as it came, decoded, and as an entry of
-// the log. The largest request always fits.
+// requestBudget returns how many bytes of large requests may be in progress, given the state's memory limit. Each
+// request is in memory several times: raw, decoded, and as a log entry. The largest request always fits.
 func requestBudget(memory cmdutil.ByteSize) int {
 	const share, least, most = 8, 8 << 20, 256 << 20
 	return int(min(max(memory/share, least), most))
 }
 
-// connectionBudget is how many connections the API port may have beside a state of that limit.
+// connectionBudget returns the API port's connection limit, given the state's memory limit.
 func connectionBudget(memory cmdutil.ByteSize) int {
 	const each, least = 64 << 10, 1024
 	return int(max(memory/each, least))
 }
 
-// buffers adds up the memory that the ports use for their clients. The node reads it from its
-// start, before the ports exist.
+// buffers sums the memory that the ports use for client buffers. Ports are added later, because the node starts reading
+// the sum before they exist.
 type buffers struct {
 	mu    sync.Mutex
 	ports []func() int
@@ -85,13 +82,12 @@ func (b *buffers) bytes() (sum int64) {
 	return sum
 }
 
-// recountPause is kept after a forced collection, in multiples of its duration.
+// recountPause is the pause after a forced garbage collection, as a multiple of the collection's duration.
 const recountPause = 20
 
-// recountHeap forces collections until ctx is done: one at the start, if the state
-// that was loaded may be over its limit, and more for as long as it is. Only a
-// collection counts what is alive, and a node that holds sends back makes too little
-// garbage to cause one.
+// recountHeap forces garbage collections until ctx is done: once at startup if the loaded state may exceed the limit,
+// and then whenever the live heap does. Only a collection updates the live heap size, and a node that throttles sends
+// allocates too little to trigger a collection.
 func recountHeap(ctx context.Context, limit cmdutil.ByteSize) {
 	for size := readMetric(allocatedHeap); ; size = readMetric(liveHeap) {
 		began := time.Now()
@@ -104,7 +100,7 @@ func recountHeap(ctx context.Context, limit cmdutil.ByteSize) {
 	}
 }
 
-// Metrics of the runtime.
+// Names of runtime/metrics values.
 const (
 	liveHeap      = "/gc/heap/live:bytes"
 	allocatedHeap = "/memory/classes/heap/objects:bytes"
@@ -117,19 +113,18 @@ func readMetric(name string) uint64 {
 }
 
 const (
-	// maxGarbage is about how much garbage there may be beside a large live heap. It
-	// is what keeps a node with millions of received messages, 64 bytes each, below
-	// a GiB; to mark them costs little, for they have no pointers.
+	// maxGarbage is roughly how many bytes of garbage may accumulate on top of a large live heap. It keeps a node with
+	// millions of in-flight messages (64 bytes each) below 1 GiB. The extra collections are cheap, because those
+	// messages contain no pointers to mark.
 	maxGarbage = 192 << 20
 
-	// minGCPercent bounds what that may cost.
+	// minGCPercent is the lowest GOGC value used. It bounds the CPU cost of the extra collections.
 	minGCPercent = 20
 
 	garbageLook = time.Second
 )
 
-// limitGarbage has the garbage collector run the earlier, in proportion, the more
-// is alive, until ctx is done. GOGC, if it is set, holds instead.
+// limitGarbage lowers the GC percentage as the live heap grows, until ctx is done. It does nothing if GOGC is set.
 func limitGarbage(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
@@ -143,8 +138,8 @@ func limitGarbage(ctx context.Context) {
 	}
 }
 
-// gcPercent is the GOGC for a live heap of so many bytes, in steps of ten, since
-// to set it stops the world.
+// gcPercent returns the GOGC value for a live heap of the given size in bytes. The value changes in steps of ten,
+// because setting it stops the world.
 func gcPercent(live uint64) int {
 	if live <= maxGarbage {
 		return 100

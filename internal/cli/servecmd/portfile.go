@@ -12,11 +12,11 @@ import (
 	"syscall"
 )
 
-// portText is what a port file has, or one that mktemp has made for it.
+// portText matches the contents of a port file: a port number, or nothing if mktemp has just created the file.
 var portText = regexp.MustCompile(`^(\d{1,5}\n)?$`)
 
-// clearPortFile removes the port file that a killed node has left, so that nobody takes it for
-// this node's. It refuses that of a running node, and any other file.
+// clearPortFile removes a port file left by a killed node, so that clients do not read a stale port. It returns an
+// error if the file belongs to a running node or is not a port file.
 func clearPortFile(path string) error {
 	errOther := errors.New("the file exists and is not a port file: choose another path")
 	switch info, err := os.Lstat(path); {
@@ -46,7 +46,7 @@ func clearPortFile(path string) error {
 	return os.Remove(path)
 }
 
-// writePortFile has the file appear whole. It is locked until it is removed.
+// writePortFile creates the port file atomically, and holds a lock on it until remove is called.
 func writePortFile(path string, address net.Addr) (remove func() error, err error) {
 	_, port, err := net.SplitHostPort(address.String())
 	if err != nil {
@@ -56,7 +56,7 @@ func writePortFile(path string, address net.Addr) (remove func() error, err erro
 	if err != nil {
 		return nil, err
 	}
-	// The file is of use on a file system without locks or modes too.
+	// Errors are ignored: the port file is still useful on a file system without locks or permissions.
 	_ = syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	_ = file.Chmod(0o644)
 	if _, err = fmt.Fprintln(file, port); err == nil {
@@ -67,7 +67,7 @@ func writePortFile(path string, address net.Addr) (remove func() error, err erro
 	}
 	return func() error {
 		own, err := file.Stat()
-		if there, _ := os.Lstat(path); os.SameFile(own, there) { // its reader may have removed it
+		if there, _ := os.Lstat(path); os.SameFile(own, there) { // the process that reads the file may have removed it
 			err = os.Remove(path)
 		}
 		return errors.Join(err, file.Close())

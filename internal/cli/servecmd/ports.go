@@ -45,7 +45,7 @@ func closePorts(ports ...net.Listener) error {
 	return errors.Join(errs...)
 }
 
-// withPortAdvice adds the way out to the error of a port that could not be opened.
+// withPortAdvice appends a suggested fix to the error from opening a port.
 func withPortAdvice(err error, flag string) error {
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return fmt.Errorf("%w; stop the process that uses this port, or choose another address with %s", err, flag)

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// printConfig writes the flags in force; those that can hold a password as their settings are shown.
+// printConfig writes the effective flags as JSON. Flags that can contain a password use their setting's display form.
 func (c *ServeCommand) printConfig(w io.Writer, parsed *kong.Context) error {
 	seed, err := c.seed()
 	if err != nil {
@@ -29,7 +29,7 @@ func (c *ServeCommand) printConfig(w io.Writer, parsed *kong.Context) error {
 	return cmdutil.WriteJSON(w, texts)
 }
 
-// flagTexts gives every flag that has a value, as a config file would.
+// flagTexts returns every flag that has a value, in the form used by a config file.
 func flagTexts(parsed *kong.Context) map[string]any {
 	texts := map[string]any{}
 	for _, flag := range parsed.Selected().Flags {

@@ -24,38 +24,38 @@ const (
 	// resourcesPoll is how often a node checks whether it can apply --resources.
 	resourcesPoll = 50 * time.Millisecond
 
-	// The pause before a failed resource is tried again doubles from the first to the second.
+	// The retry delay for a failed resource starts at resourcesFirstRetry and doubles up to resourcesLastRetry.
 	resourcesFirstRetry = 500 * time.Millisecond
 	resourcesLastRetry  = 30 * time.Second
 
-	// versionTimeout is how long a new cluster's state version may take to rise. Some attributes need a recent one.
+	// versionTimeout bounds the wait for a new cluster to reach its final state version, which some attributes need.
 	versionTimeout = 5 * time.Second
 
 	obstacleApplying = "applying the resources file"
 	obstacleRejected = "the resources file could not be applied; see holdfast doctor"
 )
 
-// declaredResources applies the file of --resources when a node starts. The node is not ready before the
-// first attempt has ended. In a new cluster, it is not ready before an attempt has succeeded.
+// declaredResources applies the --resources file at startup. The node is not ready until the first attempt has finished
+// or, in a new cluster, until an attempt has succeeded.
 type declaredResources struct {
 	path     string
-	emptyDir bool // the node has started without data
+	emptyDir bool // the data directory was empty at startup
 	verbose  bool // values from the file may be logged
 	state    atomic.Pointer[resourcesState]
 
-	// Only the goroutine that applies the file uses these.
-	data      []byte          // the file as it was last read
-	remaining *resources.File // the part of it that is not applied yet
+	// The following fields are used only by the goroutine that applies the file.
+	data      []byte          // file contents at the last read
+	remaining *resources.File // resources in the file that are not applied yet
 }
 
-// resourcesState is immutable.
+// resourcesState is the immutable result of the latest attempt to apply the --resources file.
 type resourcesState struct {
-	obstacle string // why the node is not ready; empty if the file does not hold it up
+	obstacle string // why the file keeps the node from being ready; empty if it does not
 	errors   []string
 }
 
-// readResources returns nil without the flag. An invalid file stops only a node that has no data:
-// any other has messages to serve.
+// readResources loads the --resources file, or returns nil if the flag is not set. An invalid file is fatal only if the
+// data directory is empty, because a node with data must still serve its messages.
 func (f *serveFlags) readResources() (*declaredResources, error) {
 	if f.Resources == "" {
 		return nil, nil
@@ -68,7 +68,7 @@ func (f *serveFlags) readResources() (*declaredResources, error) {
 	return d, nil
 }
 
-// load reads the file, and starts over if it has changed. It returns what is wrong with the file.
+// load reads the file and, if it has changed, marks all its resources as not applied. It returns the file's errors.
 func (d *declaredResources) load() (problems []string) {
 	data, err := d.read()
 	if err != nil {
@@ -81,7 +81,7 @@ func (d *declaredResources) load() (problems []string) {
 	return problems
 }
 
-// read returns the content of the file. A pipe can be read only once, so it keeps its first content.
+// read returns the file's contents. A pipe can be read only once, so later calls return the cached contents.
 func (d *declaredResources) read() ([]byte, error) {
 	if info, err := os.Stat(d.path); err == nil && !info.Mode().IsRegular() && d.data != nil {
 		return d.data, nil
@@ -100,7 +100,7 @@ func (b *broker) applyResources(ctx context.Context, ephemeral bool) error {
 		if b.attemptResources(ctx) {
 			return nil
 		}
-		if ephemeral && ctx.Err() == nil { // a test must not go on without its queues
+		if ephemeral && ctx.Err() == nil { // fail the start: a test must not run without its queues
 			return ResourcesError(cmdutil.ExitNo, "cannot apply --resources "+d.path, d.state.Load().errors)
 		}
 	}
@@ -131,7 +131,7 @@ func (b *broker) awaitCluster(ctx context.Context) bool {
 	return false
 }
 
-// attemptResources applies what is left of the file, and reports whether that was all.
+// attemptResources applies the remaining resources, and reports whether the whole file is now applied.
 func (b *broker) attemptResources(ctx context.Context) bool {
 	d := b.resources
 	problems := d.load()
@@ -142,7 +142,7 @@ func (b *broker) attemptResources(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return false
 	}
-	for i := range problems { // they become findings too
+	for i := range problems { // redact them, as they also appear in holdfast doctor
 		problems[i] = redactEndpoints(problems[i])
 	}
 	state := &resourcesState{errors: problems}
@@ -191,20 +191,20 @@ func (b *broker) applyRemaining(ctx context.Context) (problems []string) {
 	return problems
 }
 
-// health is what the health checks of the API port need to know.
+// health returns the status of the resources file for the API port's health checks.
 func (d *declaredResources) health() httpapi.ResourcesState {
 	state := d.state.Load()
 	return httpapi.ResourcesState{Obstacle: state.obstacle, Failed: state.errors != nil}
 }
 
-// reportedNode is a node whose status includes its resources file. Its Ready method does not: the
-// cluster and the admin port's routes must work, so that the file can be applied and a problem fixed.
+// reportedNode is a node whose Status reflects the --resources file. Ready still ignores the file, because the cluster
+// and the admin routes must work in order to apply the file or fix a problem.
 type reportedNode struct {
 	*cluster.Node
-	resources *declaredResources // nil without the flag
+	resources *declaredResources // nil unless --resources is set
 }
 
-// Status overrides that of the node.
+// Status returns the node's status, with the errors and readiness of the --resources file added.
 func (n reportedNode) Status() cluster.Status {
 	status := n.Node.Status()
 	if n.resources == nil {

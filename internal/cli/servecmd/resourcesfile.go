@@ -26,7 +26,7 @@ func ParseResources(data []byte) (*resources.File, []string) {
 	return file, ProblemTexts(problems)
 }
 
-// decodeDocument reads the only YAML document of a file. An empty file has a null document.
+// decodeDocument parses a file that has at most one YAML document. It returns a null node for an empty file.
 func decodeDocument(data []byte) (*yaml.Node, error) {
 	root := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null"}
 	for decoder := yaml.NewDecoder(bytes.NewReader(data)); ; {
@@ -45,7 +45,7 @@ func decodeDocument(data []byte) (*yaml.Node, error) {
 	}
 }
 
-// ProblemTexts describes the first problems, and counts the rest.
+// ProblemTexts formats up to shownProblems problems, followed by a count of the rest.
 func ProblemTexts(problems []resources.Problem) (texts []string) {
 	for _, problem := range problems[:min(len(problems), shownProblems)] {
 		texts = append(texts, problem.String())
@@ -56,7 +56,7 @@ func ProblemTexts(problems []resources.Problem) (texts []string) {
 	return texts
 }
 
-// ResourcesError lists the errors of a file, one on each line.
+// ResourcesError returns an error with the given exit code that lists a resources file's errors, one per line.
 func ResourcesError(code int, summary string, texts []string) error {
 	return &cmdutil.ExitError{Code: code, Err: errors.New(summary + ":\n  " + strings.Join(texts, "\n  "))}
 }

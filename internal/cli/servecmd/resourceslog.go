@@ -16,7 +16,7 @@ func redactEndpoints(text string) string {
 	return recipient.ReplaceAllString(redact.URLs(text), "-> "+redact.Mask)
 }
 
-// problemLine begins every problem that is about the content of the file.
+// problemLine matches the "line N" prefix of every error about the contents of the resources file.
 var problemLine = regexp.MustCompile(`^line \d+`)
 
 // loggedProblems keeps only the line numbers of problems. The parser, the YAML library and the APIs

@@ -12,18 +12,18 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// rootKeyFlags name the one key that is not in the state, and so is the way back in after any mishap.
+// rootKeyFlags configure the root key. It is not stored in the replicated state, so it can always restore access.
 type rootKeyFlags struct {
 	RootAccessKey     string `placeholder:"ID" help:"Access key ID of the root key, which has full access to the admin port and to --account. Use the same key on all nodes (see holdfast key generate). A new cluster with a root key requires authentication."`
 	RootSecretKeyFile string `type:"path" placeholder:"FILE" help:"File that contains the secret of the root key."`
 
-	rootKey sigv4.Credentials // zero: there is none
+	rootKey sigv4.Credentials // zero if no root key is configured
 }
 
 const rootKeyAdvice = "create one with `holdfast key generate --secret-file root.secret`, " +
 	"and start with --root-access-key ID --root-secret-key-file root.secret"
 
-// A short secret could be guessed from one request that was overheard.
+// rootSecretForm requires 16 characters, because a short secret could be brute-forced from one captured request.
 var rootSecretForm = regexp.MustCompile(`^[!-~]{16,128}$`)
 
 func (f *rootKeyFlags) readRootKey() error {
@@ -48,7 +48,7 @@ func (f *rootKeyFlags) readRootKey() error {
 	return nil
 }
 
-// rootKeyVariables begins a command line that signs with the root key; empty if there is none.
+// rootKeyVariables returns shell variable assignments that make a command use the root key, or "" if there is none.
 func (f *rootKeyFlags) rootKeyVariables() string {
 	if f.rootKey.ID == "" {
 		return ""

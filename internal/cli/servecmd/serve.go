@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// ServeCommand is the command holdfast serve.
+// ServeCommand implements holdfast serve.
 type ServeCommand struct {
 	cmdutil.JSONFlag
 	serveFlags
@@ -23,8 +23,7 @@ type ServeCommand struct {
 // File returns the config file, which the parser loads.
 func (c *ServeCommand) File() *ConfigFile { return &c.file }
 
-// Run serves until the process is told to stop, and then until all that was
-// begun is answered.
+// Run serves until the process is signaled to stop, and then finishes the requests in progress.
 func (c *ServeCommand) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	cmdutil.OutliveReaders()
 	logger, err := newLogger(out.Stderr, c.LogFormat, c.LogLevel)
@@ -51,8 +50,8 @@ func (c *ServeCommand) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	host.RelaxTimers()
 	c.auditStdout = out.Stdout
 	if c.Ephemeral {
-		// A second signal must not end it before its folder is gone. Tests often send two: Ctrl-C
-		// and then their clean-up, or Linux one for each thread of a parent that dies.
+		// A second signal must not kill the process before its temporary directory is removed. Tests often send two:
+		// Ctrl-C followed by their cleanup, or Linux's parent-death signal, once for each thread of the parent.
 		_, release := signal.NotifyContext(out.Ctx, cmdutil.StopSignals()...)
 		defer release()
 	}
@@ -63,7 +62,7 @@ func (c *ServeCommand) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	}
 	b, err := startBroker(out.Ctx, &c.serveFlags, logger)
 	if errors.Is(err, context.Canceled) {
-		return nil // told to stop before it had begun
+		return nil // a stop signal arrived during startup
 	}
 	if err != nil {
 		return err
@@ -83,7 +82,7 @@ func (c *ServeCommand) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	return b.wait(out.Ctx)
 }
 
-// prepareFiles makes way for the port file, and makes the folder of an ephemeral node.
+// prepareFiles removes a stale port file, and creates the data directory of an ephemeral node.
 func (f *serveFlags) prepareFiles(log *slog.Logger) error {
 	if f.PortFile != "" {
 		if err := clearPortFile(f.PortFile); err != nil {

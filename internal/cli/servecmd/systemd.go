@@ -12,18 +12,18 @@ import (
 )
 
 const (
-	// notifyEvery is how often systemd hears of the node, unless its watchdog wants more.
+	// notifyEvery is the interval between status notifications, unless systemd's watchdog needs a shorter one.
 	notifyEvery = 5 * time.Second
 
-	// notifyTimeout bounds the wait for room in systemd's socket.
+	// notifyTimeout bounds a write to systemd's socket when its buffer is full.
 	notifyTimeout = time.Second
 )
 
-// systemd is told how the node is, by the protocol of sd_notify(3). The zero value stands
-// for a node that systemd has not started.
+// systemd reports the node's status to systemd with the sd_notify(3) protocol. The zero value, for a node that systemd
+// did not start, does nothing.
 type systemd struct {
-	socket   string        // a path, or @ and an abstract name
-	watchdog time.Duration // of silence, after which the process is ended; 0: never
+	socket   string        // NOTIFY_SOCKET: a path, or @ followed by an abstract socket name
+	watchdog time.Duration // systemd kills the process after this long without a ping; 0 if disabled
 	log      *slog.Logger
 }
 
@@ -36,9 +36,9 @@ func findSystemd(log *slog.Logger) systemd {
 	return s
 }
 
-// report says that the ports answer, and then until done that the node is alive: that status,
-// which takes the locks of state and log, returns. Neither depends on the other members. The
-// first of three would time out while it waits for them, and no restart brings a majority back.
+// report sends READY=1, and then status updates and watchdog pings until done is closed. Each ping shows that status,
+// which takes the state and log locks, still returns. Neither signal depends on a quorum: the first of three nodes
+// would time out while waiting for the others, and a restart cannot restore a quorum.
 func (s systemd) report(done <-chan struct{}, status func() cluster.Status) {
 	if s.socket == "" {
 		return
@@ -66,14 +66,14 @@ func (s systemd) report(done <-chan struct{}, status func() cluster.Status) {
 	}
 }
 
-// stopping tells of a stop, which systemd may not have asked for.
+// stopping notifies systemd that the node is shutting down, which systemd may not have requested.
 func (s systemd) stopping() {
 	if s.socket != "" {
-		_ = s.notify("STOPPING=1") // it will see the process end
+		_ = s.notify("STOPPING=1") // best effort: systemd notices the exit anyway
 	}
 }
 
-// notify connects each time, since systemd may have been started anew.
+// notify sends one message. It opens a new connection each time, because systemd may have restarted.
 func (s systemd) notify(message string) error {
 	conn, err := net.Dial("unixgram", s.socket)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// slips come with pasted text. The YAML library stumbles only over what follows from them.
+// slips lists common mistakes in pasted YAML. The YAML library reports only their indirect effects.
 var slips = []struct {
 	form *regexp.Regexp
 	what string
@@ -32,7 +32,7 @@ var slips = []struct {
 
 var yamlErrorForm = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.*)`)
 
-// syntaxError gives an error of the YAML library the line of the mistake, and adds likely causes.
+// syntaxError rewrites a YAML library error to give the line of the mistake and its likely causes.
 func syntaxError(data []byte, err error) error {
 	if decoded, _, err := transform.Bytes(textunicode.BOMOverride(encoding.Nop.NewDecoder()), data); err == nil {
 		data = decoded
@@ -44,7 +44,7 @@ func syntaxError(data []byte, err error) error {
 		return fmt.Errorf("line %d: byte %#02x is not printable UTF-8; if the file is in Windows-1252 or another encoding, save the file as UTF-8",
 			lineAt(offset), text[offset])
 	}
-	if whole.problem == "" { // the conversion above has removed the mistake
+	if whole.problem == "" { // the text parses after the conversion above, so the encoding was at fault
 		return fmt.Errorf("%w; save the file as UTF-8", err)
 	}
 	reasons := []string{locateFailure(strings.SplitAfter(text, "\n"), whole)}
@@ -56,35 +56,36 @@ func syntaxError(data []byte, err error) error {
 	return errors.New(strings.Join(reasons, "; "))
 }
 
-// yamlFailure is an error of the YAML library. Its line number is not that of the mistake, but roughly where
-// the enclosing mapping, list or value starts. It is 0 for an unreadable character and for an unknown anchor.
+// yamlFailure is a parsed error of the YAML library. Its context is the reported line number: roughly where the
+// enclosing mapping, list or value starts, not the line of the mistake. It is 0 for an unreadable character or unknown
+// anchor.
 type yamlFailure struct {
 	context int
 	problem string
 }
 
-// parseFailure returns the zero value for valid YAML.
+// parseFailure returns the YAML library's error for text, or the zero value if text is valid.
 func parseFailure(text string) yamlFailure {
-	// The library reports another position for a context in the first line, so that line is left empty.
+	// Prepend an empty line, because the library reports positions differently for a construct that starts on line 1.
 	for decoder := yaml.NewDecoder(strings.NewReader("\n" + text)); ; {
 		switch err := decoder.Decode(new(yaml.Node)); {
 		case errors.Is(err, io.EOF):
 			return yamlFailure{}
 		case err != nil:
 			parts := yamlErrorForm.FindStringSubmatch(err.Error())
-			context, _ := strconv.Atoi(parts[1]) // 0 if there is none
+			context, _ := strconv.Atoi(parts[1]) // 0 if the error has no line number
 			return yamlFailure{context, parts[2]}
 		}
 	}
 }
 
-// locateFailure names the line of the mistake, which the library does not expose: it is the last line of
-// the shortest beginning of the file that fails in the same way as the whole file.
+// locateFailure returns an error message with the line of the mistake, which the library does not expose. That line
+// ends the shortest prefix of the file that fails in the same way as the whole file.
 func locateFailure(lines []string, whole yamlFailure) string {
 	failureOf := func(count int) yamlFailure { return parseFailure(strings.Join(lines[:count], "")) }
 	line := 1 + sort.Search(len(lines)-1, func(i int) bool { return failureOf(i+1) == whole })
 	if before := failureOf(line - 1); before != whole && before.problem == "found unexpected end of stream" {
-		// A later quote has closed the value. For this problem, the context is the opening quote.
+		// An unterminated string was closed by a later quote. before.context locates the opening quote.
 		return fmt.Sprintf("line %d: the quoted value that starts here runs into line %d: %s", before.context-1, line, whole.problem)
 	}
 	problem := whole.problem

@@ -16,7 +16,7 @@ import (
 
 const (
 	maxDirective = 4096
-	// endOfOutput takes the place of EOF, which a process that outlives the command could withhold.
+	// endOfOutput is written in place of EOF, which never comes if a child of the command keeps the pipe open.
 	endOfOutput = "\x00\n"
 )
 
@@ -49,8 +49,8 @@ func (p *directivePipe) line() string {
 	return <-p.first
 }
 
-// abandon takes the place of line. It returns a channel that is closed when no process has the pipe
-// open any more.
+// abandon is called instead of line when the output is not needed. It returns a channel that is closed once every
+// process has closed the pipe.
 func (p *directivePipe) abandon() <-chan struct{} {
 	_ = p.writer.Close()
 	return p.drained
@@ -61,8 +61,8 @@ func (p *directivePipe) close() {
 	_ = p.reader.Close()
 }
 
-// parseDirective returns the handler's result for a line. It is never nil: after a misspelled
-// directive the message is retried, because the command may not have processed it.
+// parseDirective converts a line from file descriptor 3 to the handler's result, which is never nil. A misspelled
+// directive causes a retry, because the command may not have processed the message.
 func parseDirective(line string) error {
 	verb, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 	rest = strings.TrimSpace(rest)

@@ -14,9 +14,9 @@ const (
 	maxAttributeSize = 8 << 10
 )
 
-// environment returns the inherited variables followed by those of the message, which take
-// precedence. It also returns the names of the attributes that it leaves out: binary ones, large ones,
-// those with a NUL, and all that share their variable's name with another.
+// environment returns the inherited variables followed by the message's variables, which take precedence. It also
+// returns the names of omitted message attributes: those that are binary, too large, contain a NUL, or map to the same
+// variable name as another attribute.
 func environment(inherited []string, m *work.Message) (env, omitted []string) {
 	env = slices.DeleteFunc(slices.Clone(inherited), func(v string) bool { return strings.HasPrefix(v, attributePrefix) })
 	lastAttempt := ""

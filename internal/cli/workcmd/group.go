@@ -21,12 +21,12 @@ const shell = "/bin/sh"
 // being reused before close.
 type processGroup struct {
 	id       int
-	guard    *exec.Cmd // nil if it could not be started, as on a system without a shell
+	guard    *exec.Cmd // nil if the guard shell could not be started, as on a system without /bin/sh
 	lifeline io.Closer
 }
 
-// startInGroup starts cmd in a new group, which the caller must close. The guard starts just after
-// the command, so the command should get its input only when this has returned.
+// startInGroup starts cmd in a new process group, which the caller must close. The guard shell starts just after the
+// command, so the caller should write the command's input only after startInGroup returns.
 func startInGroup(cmd *exec.Cmd, log *slog.Logger) (*processGroup, error) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {
@@ -41,7 +41,7 @@ func startInGroup(cmd *exec.Cmd, log *slog.Logger) (*processGroup, error) {
 	}
 	if err == nil {
 		g.guard, g.lifeline = guard, lifeline
-	} else if !errors.Is(err, fs.ErrNotExist) { // the command has begun, so it is left to finish
+	} else if !errors.Is(err, fs.ErrNotExist) { // the command is already running, so let it finish
 		log.Warn("cannot start the command's guard: if the worker is killed, the command will keep running", "pid", g.id, "err", err)
 	}
 	return g, nil

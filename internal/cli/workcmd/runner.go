@@ -28,12 +28,12 @@ const (
 	unavailablePause  = time.Minute
 	startFailurePause = 5 * time.Second
 
-	// The time from SIGTERM to SIGKILL. Both are shorter than the time for which package work waits
-	// for a canceled handler, so a command is dead before its message is handed back.
+	// Delays between SIGTERM and SIGKILL. Both are shorter than package work's wait for a canceled handler, so a
+	// command is dead before its message is returned to the queue.
 	killDelay         = 5 * time.Second
 	shutdownKillDelay = 1500 * time.Millisecond
 
-	// signalSkew is how much later than a command the worker may notice a signal sent to both.
+	// signalSkew is how much later than its command the worker may notice a signal that was sent to both.
 	signalSkew = 200 * time.Millisecond
 )
 
@@ -48,17 +48,17 @@ type runner struct {
 	stopWorker     context.CancelCauseFunc
 }
 
-// handle is a work.Handler.
+// handle runs the command for one message and maps its exit status to a result. It implements work.Handler.
 func (r *runner) handle(ctx context.Context, m *work.Message) error {
 	exit, err := r.run(ctx, m)
 	switch {
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.ENOEXEC):
 		return r.abort(err)
-	case err != nil: // such as too many processes, which is not the message's fault
+	case err != nil: // for example, too many processes; not the message's fault
 		return work.Throttled(startFailurePause, err)
 	case exit.terminated && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return errors.New("command terminated: --timeout elapsed")
-	case exit.terminated: // many programs exit with 0 on SIGTERM, finished or not
+	case exit.terminated: // ignore the exit code: many programs exit with 0 on SIGTERM even if unfinished
 		return fmt.Errorf("command terminated: %w", context.Cause(ctx))
 	case exit.directive != "":
 		return parseDirective(exit.directive)
@@ -73,7 +73,7 @@ func (r *runner) handle(ctx context.Context, m *work.Message) error {
 		return work.Throttled(unavailablePause, err)
 	case code == exitNotExecutable, code == exitNotFound:
 		return r.abort(err)
-	case (code < 0 || code > exitSignalBase) && r.isStopping(): // systemd signals every process of a service
+	case (code < 0 || code > exitSignalBase) && r.isStopping(): // killed by the stop signal, which systemd sends to all processes
 		return work.Defer(0, err)
 	}
 	return err
@@ -94,14 +94,14 @@ func (r *runner) isStopping() bool {
 	}
 }
 
-// exit is how a command has ended.
+// exit describes how a command ended.
 type exit struct {
 	state      *os.ProcessState
 	directive  string
-	terminated bool // by the worker
+	terminated bool // the worker terminated the command
 }
 
-// run returns an error only if the command could not be run.
+// run executes the command for one message. It returns an error only if the command could not be run.
 func (r *runner) run(ctx context.Context, m *work.Message) (exit, error) {
 	directives, err := openDirectivePipe()
 	if err != nil {
@@ -114,7 +114,7 @@ func (r *runner) run(ctx context.Context, m *work.Message) (exit, error) {
 	}
 	cmd := exec.Command(r.argv[0], r.argv[1:]...)
 	cmd.Env, cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = env, r.stdout, r.stderr, []*os.File{directives.writer}
-	cmd.WaitDelay = time.Second // for output that is not a file, and that a descendant keeps open
+	cmd.WaitDelay = time.Second // bounds Wait if a descendant keeps an output pipe open
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return exit{}, err
@@ -123,7 +123,7 @@ func (r *runner) run(ctx context.Context, m *work.Message) (exit, error) {
 	if err != nil {
 		return exit{}, err
 	}
-	go func() { // Wait closes the pipe if the command does not read it
+	go func() { // this write cannot block forever: Wait closes the pipe
 		_, _ = io.WriteString(stdin, m.Body)
 		_ = stdin.Close()
 	}()
@@ -146,9 +146,9 @@ func (r *runner) run(ctx context.Context, m *work.Message) (exit, error) {
 	return exit{state: cmd.ProcessState, directive: directives.line()}, nil
 }
 
-// terminate sends SIGTERM to the group, and closes it when its processes have ended or their time is
-// up. The command's exit is not enough: a shell dies at once, while its child may be cleaning up.
-// Children are known by the file descriptor 3 that they inherit.
+// terminate sends SIGTERM to the group, and kills the group once its processes have exited or the grace period ends.
+// Waiting for the command alone is not enough: a shell exits at once, while its child may still be cleaning up.
+// Children are tracked through file descriptor 3, which they inherit.
 func (r *runner) terminate(group *processGroup, exited, childrenExited <-chan struct{}) {
 	group.signal(syscall.SIGTERM)
 	grace, end := context.WithTimeout(context.Background(), killDelay)

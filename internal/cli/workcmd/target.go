@@ -22,20 +22,20 @@ import (
 
 const (
 	defaultEndpoint = "http://127.0.0.1:4566"
-	// placeholderKey signs where there are no credentials, and stands for the broker's own account.
+	// placeholderKey signs requests when no credentials are set. It maps to the broker's default account.
 	placeholderKey = "holdfast-work"
 )
 
 var queueName = regexp.MustCompile(`^[\w-]+(\.fifo)?$`)
 
-// target is a queue and the broker that has it.
+// target identifies a queue and the broker that hosts it.
 type target struct {
 	endpoint, queueURL, name string
-	region                   string // of the ARN, if the queue was given as one
+	region                   string // set only if the queue was given as an ARN
 }
 
-// resolveTarget takes a queue's name, URL or ARN. It sends no request, so a worker needs no
-// permission for GetQueueUrl and can start before its broker.
+// resolveTarget parses a queue name, URL or ARN. It sends no request, so a worker needs no GetQueueUrl permission and
+// can start before its broker.
 func resolveTarget(queue, endpoint string) (t target, err error) {
 	t.queueURL, t.name = queue, queue // Holdfast accepts a name as a QueueUrl
 	source, account := "--endpoint", ""
@@ -59,7 +59,7 @@ func resolveTarget(queue, endpoint string) (t target, err error) {
 	return t, nil
 }
 
-// client is configured here alone: it reads no profile's key and asks no metadata service.
+// client returns an SQS client for the target. It reads no credentials from AWS profiles or the metadata service.
 func (t target) client() (*sqs.Client, error) {
 	id, secret := os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY")
 	if (id == "") != (secret == "") {
@@ -74,6 +74,6 @@ func (t target) client() (*sqs.Client, error) {
 		Region:       cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), t.region, "us-east-1"),
 		Credentials:  credentials.NewStaticCredentialsProvider(cmp.Or(id, placeholderKey), cmp.Or(secret, placeholderKey), os.Getenv("AWS_SESSION_TOKEN")),
 		HTTPClient:   sdkhttp.PlainBodies{Client: httpClient},
-		Retryer:      aws.NopRetryer{}, // the worker retries
+		Retryer:      aws.NopRetryer{}, // package work does its own retries
 	}), nil
 }

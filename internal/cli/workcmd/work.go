@@ -21,8 +21,8 @@ const maxConcurrency = 1000
 // argument is a word of a command line. Unlike a string, it is parsed without trimming or splitting.
 type argument string
 
-// WorkCommand is the command holdfast work. Its own variables begin with HOLDFAST_WORK_, because
-// the commands that it runs inherit them and may be holdfast commands with flags of the same name.
+// WorkCommand implements holdfast work. Its environment variables begin with HOLDFAST_WORK_, because the commands that
+// it runs inherit them, and may be holdfast commands with flags of the same name.
 type WorkCommand struct {
 	Queue   string     `arg:"" help:"Name, URL or ARN of the queue."`
 	Command []argument `arg:"" optional:"" help:"Program and arguments to run without a shell, after --."`
@@ -144,16 +144,17 @@ func (c *WorkCommand) options(log *slog.Logger, force <-chan struct{}) work.Opti
 	return o
 }
 
-// watchSignals calls stop at the first signal that asks the process to stop, and closes force at the
-// second. No signal that it watches kills the process, which would leave messages hidden.
+// watchSignals calls stop on the first stop signal, and closes force on the second. These signals never kill the
+// process, because that would leave messages invisible until their visibility timeout.
 func watchSignals(stop func()) (force <-chan struct{}, unwatch func()) {
 	watched := cmdutil.StopSignals()
-	if !signal.Ignored(syscall.SIGHUP) { // as by nohup
+	if !signal.Ignored(syscall.SIGHUP) { // nohup, for example, ignores SIGHUP
 		watched = append(watched, syscall.SIGHUP)
 	}
 	signals, brokenPipes := make(chan os.Signal, 2), make(chan os.Signal, 1)
 	signal.Notify(signals, watched...)
-	// Ctrl-C also ends the reader of a piped log. Commands would inherit an ignored SIGPIPE.
+	// Survive SIGPIPE, because Ctrl-C also kills a process that reads our log from a pipe. The signal is caught rather
+	// than ignored, because child commands would inherit an ignored SIGPIPE.
 	signal.Notify(brokenPipes, syscall.SIGPIPE)
 	second, done := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -161,7 +162,7 @@ func watchSignals(stop func()) (force <-chan struct{}, unwatch func()) {
 			select {
 			case s := <-signals:
 				stop()
-				if !first && s != syscall.SIGHUP { // a closed terminal can send two: the shell's and the kernel's
+				if !first && s != syscall.SIGHUP { // closing a terminal can send two SIGHUPs (shell and kernel)
 					close(second)
 					return
 				}

@@ -7,8 +7,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// missingTargets warns of queues that hand out messages again which should be in a
-// dead-letter queue, because that queue does not exist.
+// missingTargets warns about queues that keep redelivering messages because their dead-letter queue does not exist.
 type missingTargets struct{ reminders[sqs.QueueKey] }
 
 func newMissingTargets(elapsed func() time.Duration, leads func() bool, log *slog.Logger) *missingTargets {
@@ -17,7 +16,7 @@ func newMissingTargets(elapsed func() time.Duration, leads func() bool, log *slo
 	}}}
 }
 
-// notify hears what the commands of a batch did.
+// notify schedules a warning for each DeadLetterTargetMissing event.
 func (s *missingTargets) notify(events []sqs.Event) {
 	for _, e := range events {
 		if e.Kind == sqs.DeadLetterTargetMissing {

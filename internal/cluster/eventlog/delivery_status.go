@@ -9,13 +9,13 @@ import (
 	"holdfast.internal/sns"
 )
 
-// statusBacklog is how many lines about deliveries to queues may wait for the log.
+// statusBacklog is how many delivery status lines for queue subscriptions can be buffered before lines are dropped.
 const statusBacklog = 16 * sns.MaxSteps
 
-// statusLog writes the lines that topics ask for with their feedback attributes.
+// statusLog logs the delivery status for topics that enable it with their feedback attributes.
 type statusLog struct {
 	log     *slog.Logger
-	leads   func() bool // only the leader writes: all nodes hear the same
+	leads   func() bool // every node sees the same events, so only the leader logs them
 	waiting chan *sns.DeliveryStatus
 	skipped atomic.Uint64
 }
@@ -24,7 +24,7 @@ func newStatusLog(leads func() bool, log *slog.Logger) *statusLog {
 	return &statusLog{log: log, leads: leads, waiting: make(chan *sns.DeliveryStatus, statusBacklog)}
 }
 
-// notify hears what the publishes of a batch did. It never waits for whoever reads the log.
+// notify queues the delivery statuses in events. It drops them rather than block on slow log output.
 func (l *statusLog) notify(events []sns.Event) {
 	for _, e := range events {
 		if e.Kind != sns.StatusLogged || !l.leads() {

@@ -30,7 +30,7 @@ func New(elapsed func() time.Duration, leads func() bool, log *slog.Logger) *Log
 	}
 }
 
-// NotifyQueues takes the queue events of applied entries. It never waits for the log output.
+// NotifyQueues records the queue events of applied log entries. It never blocks on log output.
 func (l *Log) NotifyQueues(events []sqs.Event) {
 	l.missingTargets.notify(events)
 	l.removals.notify(events)

@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// missingBuses warns of events for a bus that does not exist. Callers choose the names freely, so
-// all buses share one line a minute, which names the latest.
+// missingBuses warns about events sent to a bus that does not exist. Clients can send any number of names, so all buses
+// share one log line per minute, which names the most recent bus.
 type missingBuses struct {
 	reminders[struct{}]
 	latest atomic.Pointer[sns.TopicKey]

@@ -7,26 +7,26 @@ import (
 )
 
 const (
-	// reminderLook is how often it is looked whether there is one to give.
+	// reminderLook is the interval between checks for pending warnings.
 	reminderLook = time.Second
 
-	// reminderPause is kept between two reminders of one thing.
+	// reminderPause is the minimum time between two warnings for the same key.
 	reminderPause = time.Minute
 )
 
-// reminders warns of things, each at most once a minute, on a goroutine of its own:
-// the one that applies entries must not wait for whoever reads the log.
+// reminders logs a warning at most once a minute per key. It logs from its own goroutine, because the goroutine that
+// applies Raft entries must not block on log output.
 type reminders[K comparable] struct {
 	elapsed func() time.Duration
-	leads   func() bool // all nodes hear the same, and again when they replay their log
+	leads   func() bool // only the leader warns: all nodes see the same events, and again on log replay
 	warn    func(K)
 
 	mu      sync.Mutex
-	pending map[K]struct{}      // not warned of yet
-	warned  map[K]time.Duration // when last
+	pending map[K]struct{}      // keys that await a warning
+	warned  map[K]time.Duration // time of the last warning for each key
 }
 
-// add counts only at a leader that serves, which has the old entries behind it.
+// add schedules a warning, but only on a serving leader, which has finished replaying old log entries.
 func (r *reminders[K]) add(thing K) {
 	if !r.leads() {
 		return
@@ -54,7 +54,7 @@ func (r *reminders[K]) run(ctx context.Context) {
 	}
 }
 
-// due takes the things that are to be warned of now.
+// due clears the pending keys, and returns those that have had no warning within reminderPause.
 func (r *reminders[K]) due() (things []K) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -10,17 +10,16 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// removalLog logs what retention, purges and deletions take from queues, once a minute at most
-// for a queue and a cause. Unlike reminders it drops nothing: the next line has the sum of
-// what went meanwhile.
+// removalLog logs the messages removed by retention, purges and queue deletions, at most once a minute per queue and
+// cause. Unlike reminders, it drops nothing: each line has the total since the previous line.
 type removalLog struct {
 	elapsed func() time.Duration
-	leads   func() bool // as of reminders
+	leads   func() bool // only the leader logs, because all nodes see the same events
 	log     *slog.Logger
 
 	mu      sync.Mutex
 	pending map[removalKey]removalSum
-	logged  map[removalKey]time.Duration // when last
+	logged  map[removalKey]time.Duration // time of the last log line for each key
 }
 
 type removalKey struct {
@@ -40,7 +39,7 @@ func newRemovalLog(elapsed func() time.Duration, leads func() bool, log *slog.Lo
 	}
 }
 
-// notify hears what the commands of a batch did.
+// notify adds the MessagesRemoved events to the pending totals.
 func (l *removalLog) notify(events []sqs.Event) {
 	for _, e := range events {
 		if e.Kind == sqs.MessagesRemoved && e.Removal.Count > 0 && l.leads() {
@@ -70,7 +69,7 @@ func (l *removalLog) run(ctx context.Context) {
 	}
 }
 
-// due takes the sums whose last line is at least pause ago.
+// due removes and returns the pending totals whose key has not been logged within pause.
 func (l *removalLog) due(pause time.Duration) map[removalKey]removalSum {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// undelivered warns of subscriptions whose endpoint does not take what is published.
+// undelivered warns about published messages that do not reach a subscription's endpoint.
 type undelivered struct{ reminders[sns.Event] }
 
 func newUndelivered(elapsed func() time.Duration, leads func() bool, log *slog.Logger) *undelivered {
@@ -53,7 +53,7 @@ func logUndelivered(log *slog.Logger, e sns.Event) {
 	}
 }
 
-// deadLetterFailure says why a lost delivery is not in a dead-letter queue.
+// deadLetterFailure returns the reason why a failed delivery was not moved to a dead-letter queue.
 func deadLetterFailure(e sns.Event) string {
 	if e.DeadLettering == 0 {
 		return "none"
@@ -61,7 +61,7 @@ func deadLetterFailure(e sns.Event) string {
 	return e.DeadLettering.String()
 }
 
-// notify hears what the publishes of a batch did.
+// notify schedules a warning for each event, except for the kinds that statusLog and missingBuses handle.
 func (u *undelivered) notify(events []sns.Event) {
 	for _, e := range events {
 		if e.Kind != sns.StatusLogged && e.Kind != sns.BusMissing {

@@ -7,7 +7,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// withoutSchedule makes the schedules of a group share their log lines: there can be a million.
+// withoutSchedule clears the fields that identify a schedule, so that all schedules of a group share one rate-limited
+// log line. There can be a million schedules.
 func withoutSchedule(e sns.Event) sns.Event {
 	if service, _, _ := target.ParseTopicName(e.Topic.Name); service == target.Scheduler {
 		e.Subscription, e.SourceARN, e.Jobs = sns.SubscriptionID{}, "", 0

@@ -5,10 +5,10 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// CensusPage is how many queues are counted under the machine's lock at a time.
+// CensusPage is how many queues are counted per acquisition of the state machine's lock.
 const CensusPage = 2000
 
-// Queues describes all queues, in the order of their keys. Commands go on between its pages.
+// Queues returns statistics for all queues in key order. It releases the lock between pages, so commands can run.
 func Queues(n Node) []sqs.QueueCensus {
 	var count int
 	n.View(func(v raftfsm.View) { count = v.Queues().QueueCount() })

@@ -7,17 +7,17 @@ import (
 )
 
 const (
-	// checkupPage is how much is read under the machine's lock at a time.
+	// checkupPage is how many queues or topics are read per acquisition of the state machine's lock.
 	checkupPage = 256
 
-	// Up to maxTopicRoutes subscriptions of a topic are described. If the cluster has more
-	// than maxRoutes, the topics get equal shares of that number.
+	// A checkup describes up to maxTopicRoutes subscriptions per topic. If the cluster has more than maxRoutes
+	// subscriptions, maxRoutes is divided equally among the topics.
 	maxTopicRoutes = 10_000
 	maxRoutes      = 100_000
 )
 
-// Checkups describes all queues and topics while commands go on. Topics are read first, so
-// that a queue which is made and subscribed meanwhile does not seem to be missing.
+// Checkups returns health data for all queues and topics, without pausing commands. Topics are read first, so that a
+// queue that is created and subscribed during the call is not reported as missing.
 func Checkups(n Node, w DeliveryWorker) ([]*sqs.Checkup, []*sns.Checkup) {
 	topics := topicCheckups(n)
 	for _, t := range topics {

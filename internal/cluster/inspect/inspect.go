@@ -8,13 +8,13 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Node is the source of the state and of cluster time.
+// Node provides read access to the replicated state and to cluster time.
 type Node interface {
 	View(func(raftfsm.View))
 	Now() sqs.Time
 }
 
-// DeliveryWorker reports what the state does not record about pending deliveries.
+// DeliveryWorker reports the status of pending deliveries that is not kept in the replicated state.
 type DeliveryWorker interface {
 	Running() map[sns.JobPlace]bool
 	BreakerOpen(sns.SubscriptionKey, sns.Health) bool

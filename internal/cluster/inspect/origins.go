@@ -5,7 +5,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// originsPage is how many messages CountOrigins takes under one lock.
+// originsPage is how many messages CountOrigins reads per acquisition of the state machine's lock.
 const originsPage = 1000
 
 // CountOrigins counts the oldest visible messages of a queue, up to limit, by their dead-letter source.

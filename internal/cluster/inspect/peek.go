@@ -8,11 +8,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxPeekBytes is where a page of messages ends, whatever its limit.
+// maxPeekBytes ends a page once its message contents reach this size, even if the message limit is not reached.
 const maxPeekBytes = 8 << 20
 
-// Peek calls each for up to limit messages behind the cursor after, oldest first, with the content
-// or the error of reading it. It returns the cursor of the next page, and whether there may be one.
+// Peek calls each for up to limit messages that follow the cursor after, oldest first, passing the content or the read
+// error. It returns the cursor of the next page, and whether more messages may follow.
 func Peek(
 	ctx context.Context, n Node, queue sqs.QueueKey, state sqs.MessageState, after uint64, limit int, each func(sqs.Peeked, []byte, error),
 ) (next uint64, more bool, _ error) {
@@ -37,7 +37,7 @@ func Peek(
 	return next, more, nil
 }
 
-// peek is one look under the lock, contents pinned.
+// peek reads one page under the state machine's lock, and pins the bodies so that they can be fetched afterwards.
 func peek(n Node, queue sqs.QueueKey, state sqs.MessageState, after uint64, limit int) (page sqs.PeekResult, fetches []raftfsm.Fetch, ok bool) {
 	now := n.Now()
 	n.View(func(v raftfsm.View) {

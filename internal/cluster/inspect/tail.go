@@ -13,26 +13,26 @@ import (
 )
 
 const (
-	// TailBuffer is how many steps a tail may be behind before it loses some.
+	// TailBuffer is how many message events (steps) a tail buffers. Further events are dropped.
 	TailBuffer = 1024
 
-	// MaxTails bounds what tails cost each command.
+	// MaxTails limits the number of open tails, because each one adds work to every command.
 	MaxTails = 64
 )
 
-// ErrTooManyTails says that MaxTails tails are open already.
+// ErrTooManyTails is returned by Open when MaxTails tails are already open.
 var ErrTooManyTails = errors.New("too many tails are open")
 
-// Tail listens to the steps of one queue.
+// Tail is a live stream of the message events (raftfsm.Step) of one queue.
 type Tail struct {
 	queue   sqs.QueueKey
 	tails   *Tails
-	steps   chan raftfsm.Step // closed when there will be no more
+	steps   chan raftfsm.Step // closed by Tails.Drain
 	dropped atomic.Uint64
 }
 
-// Next waits for the next step, and returns how many were dropped before it. The error is io.EOF
-// when the node stops, or that of ctx.
+// Next waits for the next event, and also returns how many events were dropped before it. It returns io.EOF when the
+// node stops, or the error of ctx.
 func (t *Tail) Next(ctx context.Context) (_ raftfsm.Step, dropped uint64, _ error) {
 	select {
 	case step, open := <-t.steps:
@@ -45,19 +45,19 @@ func (t *Tail) Next(ctx context.Context) (_ raftfsm.Step, dropped uint64, _ erro
 	}
 }
 
-// Close ends the listening.
+// Close unregisters the tail, so that it receives no more events.
 func (t *Tail) Close() { t.tails.close(t) }
 
-// Tails are all tails of a node. The machine is watched only while there is one.
+// Tails holds the open tails of a node. It watches the state machine only while at least one tail is open.
 type Tails struct {
 	Machine *raftfsm.Machine
 
-	mu     sync.Mutex // taken inside of the machine's lock, never around it
+	mu     sync.Mutex // lock order: the state machine's lock first, then mu
 	all    []*Tail
 	closed error // what Open returns after Drain
 }
 
-// Open begins to listen to a queue, which need not exist yet. The tail must be closed.
+// Open starts a tail of a queue, which need not exist yet. The caller must close the tail.
 func (h *Tails) Open(queue sqs.QueueKey) (*Tail, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -96,8 +96,8 @@ func (h *Tails) Drain(err error) {
 	h.all = nil
 }
 
-// hear is the machine's watcher. It must not wait for a slow reader. A content
-// is not kept: the buffers would pin up to 1 GiB of bodies.
+// hear is the state machine's watch callback, so it must not block on a slow reader. It drops the step's Content,
+// because buffered steps could otherwise pin up to 1 GiB of message bodies.
 func (h *Tails) hear(s raftfsm.Step) {
 	s.Content = nil
 	h.mu.Lock()
@@ -114,7 +114,7 @@ func (h *Tails) hear(s raftfsm.Step) {
 	}
 }
 
-// identify adds the MessageId from the content, if the node still has it.
+// identify fills in the step's MessageID from the stored message body, if the node still has that body.
 func (h *Tails) identify(s raftfsm.Step) raftfsm.Step {
 	if s.Body == 0 || s.MessageID != (sqs.MessageID{}) {
 		return s

@@ -1,4 +1,4 @@
-// Package keyusage records when access keys were last used, in batches, so that requests need no log entry for it.
+// Package keyusage records when access keys were last used. It batches updates to avoid a log entry per request.
 package keyusage
 
 import (
@@ -13,18 +13,18 @@ import (
 )
 
 const (
-	// keyUseGrain is how exact iam.Key.LastUsed is. A key in use costs one change in so long.
+	// keyUseGrain is the resolution of iam.Key.LastUsed. A key in use causes one update per interval.
 	keyUseGrain = iam.Time(time.Hour / time.Millisecond)
-	// keyUseReportEvery is how long uses gather for one entry.
+	// keyUseReportEvery is how long key uses are collected before they are proposed as one log entry.
 	keyUseReportEvery = 10 * time.Second
 )
 
-// Recorder holds the uses of access keys that the state has yet to learn of.
+// Recorder holds the access key uses that are not yet in the replicated state.
 type Recorder struct {
 	pending sync.Map // key id → iam.NoteKeyUse
 }
 
-// Note records that a key has signed a request to a service. It does not wait.
+// Note records that a key has signed a request to a service. It does not block.
 func (u *Recorder) Note(key *iam.Key, service string, now iam.Time) {
 	hour := now - now%keyUseGrain
 	if key.LastUsed >= hour {
@@ -35,7 +35,7 @@ func (u *Recorder) Note(key *iam.Key, service string, now iam.Time) {
 	}
 }
 
-// Pending forgets the uses that s has, or has no key for, and returns the others.
+// Pending returns the uses that s does not reflect yet. It discards uses that s has recorded or whose key is gone.
 func (u *Recorder) Pending(s *iam.State) (changes []iam.Change) {
 	for id, noted := range u.pending.Range {
 		use := noted.(iam.NoteKeyUse)
@@ -58,7 +58,7 @@ type Node interface {
 func (u *Recorder) Run(ctx context.Context, n Node) {
 	for ctxtime.Sleep(ctx, keyUseReportEvery) {
 		if changes := u.Pending(n.Identities()); len(changes) > 0 {
-			_, _ = n.Do(ctx, iam.Update{Changes: changes}) // what has failed is still pending next time
+			_, _ = n.Do(ctx, iam.Update{Changes: changes}) // on failure, the uses stay pending for the next round
 		}
 	}
 }

@@ -12,29 +12,29 @@ import (
 	"holdfast.internal/internal/cluster/metricstore"
 )
 
-// maxCounts is how many local counts of one source a member reports for a minute. It bounds the
-// size of the response. With more, these columns are unknown for the minute.
+// maxCounts limits the counts that a member reports per source and minute, to bound the response size. If a source has
+// more, its locally counted columns are unknown for that minute.
 const maxCounts = 25_000
 
 // Members reaches the other members of the cluster.
 type Members interface {
-	// Leader returns the name of the member that leads as far as this node knows, or "".
+	// Leader returns the name of the leader as far as this node knows, or "".
 	Leader() string
 	// Self returns the name of this node.
 	Self() string
-	// Call passes a request to Recorder.Respond on all other members that are up, and returns the
-	// responses by member. One that fails, or runs a release without the call, has none.
+	// Call sends a request to Recorder.Respond on all other live members, and returns the responses by member name.
+	// Members that fail, or whose release lacks this call, are omitted.
 	Call(ctx context.Context, request []byte) map[string][]byte
 }
 
-// report has the events that one member counted in one minute. Members exchange these rather than
-// running totals, so all of them record the same sums, and a restart cannot look like a change.
+// report holds the events that one member counted in one minute. Members exchange per-minute counts rather than running
+// totals, so that all record the same sums and a restart cannot look like a change.
 type report struct {
 	Uptime time.Duration      `json:"uptime"`
-	Counts map[string][]Count `json:"counts"` // by schema name; no entry if they are not known
+	Counts map[string][]Count `json:"counts"` // by schema name; no entry if a schema's counts are unknown
 }
 
-// localCounts has this member's report of the newest minute.
+// localCounts caches this member's report for the most recent minute.
 type localCounts struct {
 	startedAt time.Duration
 
@@ -43,8 +43,8 @@ type localCounts struct {
 	report report
 }
 
-// localReport returns this member's report of minute m. The first caller, which may be another
-// member whose clock is slightly ahead, ends the minute.
+// localReport returns this member's report for minute m. The first call for m takes the counts and so ends the minute.
+// That call may come from another member whose clock is slightly ahead.
 func (r *Recorder) localReport(m metricstore.Minute) report {
 	l := &r.local
 	l.mu.Lock()
@@ -68,17 +68,17 @@ func (r *Recorder) localReport(m metricstore.Minute) report {
 	return l.report
 }
 
-// Respond serves Members.Call of another member. The request is the number of a minute.
+// Respond handles a Members.Call from another member. The request is a minute number in decimal.
 func (r *Recorder) Respond(request []byte) []byte {
 	m, err := strconv.ParseInt(string(request), 10, 64)
 	if err != nil || metricstore.Minute(m) > r.lastEnded()+1 {
 		return nil
 	}
-	response, _ := json.Marshal(r.localReport(metricstore.Minute(m))) // its types cannot fail
+	response, _ := json.Marshal(r.localReport(metricstore.Minute(m))) // marshaling these types cannot fail
 	return response
 }
 
-// checkpoint is who led when a minute was read.
+// checkpoint records which member was the leader at the time a minute was sampled.
 type checkpoint struct {
 	at     time.Duration
 	leader string
@@ -92,14 +92,14 @@ func (r *Recorder) checkpoint() checkpoint {
 	return c
 }
 
-// memberCounts has the reports of one minute. The zero value knows no counts.
+// memberCounts holds all members' reports for one minute. In the zero value, all counts are unknown.
 type memberCounts struct {
-	reports map[string]report // by member
+	reports map[string]report // keyed by member name
 	leaders []string          // the members without whose reports the sums are incomplete
 }
 
-// gather collects the reports of minute m, which was between two checkpoints. A follower that is
-// down has counted nothing, so only the leaders at its start and its end must respond.
+// gather collects the members' reports for minute m, which lies between the checkpoints start and end. A follower that
+// is down has counted nothing, so only the leaders at those checkpoints must respond.
 func (r *Recorder) gather(ctx context.Context, m metricstore.Minute, start, end checkpoint) memberCounts {
 	members := r.config.Members
 	if members == nil {
@@ -115,7 +115,7 @@ func (r *Recorder) gather(ctx context.Context, m metricstore.Minute, start, end 
 		}
 	}
 	if reports[start.leader].Uptime < end.at-start.at {
-		delete(reports, start.leader) // it has restarted, and lost a part of its counts
+		delete(reports, start.leader) // that leader restarted during the minute and lost some counts
 	}
 	return memberCounts{reports: reports, leaders: []string{start.leader, end.leader}}
 }

@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// Observer is the raftfsm.Observer that adds the metric data that services emit to a store, and
-// tells the store when an account is deleted, and when a snapshot has skipped entries.
+// Observer is a raftfsm.Observer that writes the metric data emitted by services to a store. It also notifies the store
+// when an account is deleted, and when a snapshot restore has skipped log entries.
 type Observer struct{ Store *metricstore.Store }
 
 // Emitted implements raftfsm.Observer.

@@ -18,17 +18,17 @@ import (
 )
 
 const (
-	// retryInterval is how soon the recorder notices that its node has become ready.
+	// retryInterval is how often the recorder checks whether its node has become ready.
 	retryInterval = 250 * time.Millisecond
-	// readTimeout bounds a source, and the call to the other members.
+	// readTimeout bounds the read of one source, and the call to the other members.
 	readTimeout = time.Second
-	// maxDelay is how long after a minute's end a sample still stands for it. An election takes less.
+	// maxDelay is how long after a minute's end a sample still counts as on time. An election takes less.
 	maxDelay = 10 * time.Second
 )
 
 // Config configures a Recorder.
 type Config struct {
-	// Store has the Schemas of Parts.
+	// Store must have been created with Schemas(Parts).
 	Store *metricstore.Store
 	Parts []Part
 	Node  Node
@@ -43,19 +43,19 @@ type Config struct {
 	Logger  *slog.Logger
 }
 
-// Recorder records the minutes of one node. It is safe for concurrent use.
+// Recorder samples one node's metrics every minute. It is safe for concurrent use.
 type Recorder struct {
 	config  Config
 	sources []Source
-	readers sync.Map // of Reader, by schema name
+	readers sync.Map // schema name → Reader
 	local   localCounts
 
-	// These are used only by Run.
+	// The following two fields are used only by Run.
 	previous checkpoint
-	resumed  bool // the last sample ended an outage, or followed a restart
+	resumed  bool // the last sample was the first after an outage or restart
 
 	mu       sync.Mutex
-	last     metricstore.Minute // the newest that this process has closed; 0 before the first
+	last     metricstore.Minute // newest minute that this process has recorded; 0 before the first
 	advanced chan struct{}      // closed when last changes
 }
 
@@ -74,11 +74,11 @@ func New(c Config) *Recorder {
 	return r
 }
 
-// SetReader completes a source whose data comes from something that starts after the node.
+// SetReader sets the Reader of a source whose data comes from a component that starts after the node.
 func (r *Recorder) SetReader(schema string, read Reader) { r.readers.Store(schema, read) }
 
-// AwaitMinute waits until this process has closed a minute later than after, and returns the newest
-// closed minute. It reports false if ctx ends first.
+// AwaitMinute waits until this process has recorded a minute later than after, and returns the newest recorded minute.
+// It returns false if ctx is done first.
 func (r *Recorder) AwaitMinute(ctx context.Context, after metricstore.Minute) (metricstore.Minute, bool) {
 	for {
 		last, advanced := r.progress()
@@ -106,19 +106,19 @@ func (r *Recorder) advance(m metricstore.Minute) {
 	r.last, r.advanced = m, make(chan struct{})
 }
 
-// Run records until ctx ends. Without parts it returns at once.
+// Run records a sample every minute until ctx is done. It returns at once if Config.Parts is empty.
 func (r *Recorder) Run(ctx context.Context) {
 	for len(r.config.Parts) > 0 && ctxtime.Sleep(ctx, r.step(ctx)) {
 	}
 	if last, _ := r.progress(); last != 0 {
-		r.config.Store.Save() // the open minute's custom data, whose log entries a snapshot may have replaced
+		r.config.Store.Save() // persist the current minute's custom metrics: their log entries may be compacted
 	}
 }
 
-// step closes the minute that ended last, if it can, and returns how long to wait.
+// step records the most recently ended minute if it can, and returns how long to wait before the next step.
 func (r *Recorder) step(ctx context.Context) time.Duration {
 	c := &r.config
-	if !c.Ready() { // it may not even know cluster time, or the length of a minute
+	if !c.Ready() { // a node that is not ready may not know cluster time or the minute length
 		return retryInterval
 	}
 	m := r.lastEnded()
@@ -128,7 +128,7 @@ func (r *Recorder) step(ctx context.Context) time.Duration {
 	if c.Sync(ctx) != nil {
 		return retryInterval
 	}
-	if m != r.lastEnded() { // the barrier began before the end of what is now the last minute
+	if m != r.lastEnded() { // another minute ended during Sync, so Sync must be repeated
 		return 0
 	}
 	if sample := r.read(ctx, m); ctx.Err() == nil {
@@ -175,7 +175,7 @@ func (r *Recorder) read(ctx context.Context, m metricstore.Minute) metricstore.S
 	sample.Late, sample.Interrupted = last == 0 || r.sinceEnd(m) > maxDelay, r.resumed || m != last+1
 	gathering.Wait()
 	if sample.Late || sample.Interrupted {
-		counts = memberCounts{} // they cover more or less than the minute
+		counts = memberCounts{} // discard the counts: they do not cover exactly this minute
 	}
 	isNewCluster := sample.At.Sub(c.Node.Machine.BootstrapTime()) <= maxDelay
 	r.previous, r.resumed = now, sample.Late && !isNewCluster

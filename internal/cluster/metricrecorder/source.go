@@ -14,8 +14,8 @@ import (
 // Part is what one service adds to the metric history. Every field is optional.
 type Part struct {
 	Sources []Source
-	// Pins returns the metrics that keep their history however quiet they are. Every node calls it
-	// before it reads a minute.
+	// Pins returns the metrics whose history must be kept even if they have little activity. Every node calls it before
+	// it samples a minute.
 	Pins func(Node) []metricstore.Metric
 }
 
@@ -23,11 +23,11 @@ type Part struct {
 type Source struct {
 	// Schema describes the series. If it is OnDemand, Read is called only while one of its metrics is pinned.
 	Schema *metricstore.Schema
-	// Read is nil for a source whose series are unknown until Recorder.SetReader is called.
+	// Read may be nil. The source's series are then unknown until Recorder.SetReader is called.
 	Read Reader
-	// TakeLocal, which may be nil, returns the events since its last call that only this process has
-	// counted, because they are not in the replicated state. Such events occur on the leader, or on
-	// a former one. The recorder sums them over the members, into the readings of Read.
+	// TakeLocal, which may be nil, returns the events counted since its last call that exist only in this process, not
+	// in the replicated state. Such events occur on the current or a former leader. The recorder sums them over all
+	// members and adds the sums to the readings from Read.
 	TakeLocal func(Node) []Count
 }
 
@@ -43,12 +43,12 @@ type Count struct {
 	Value      uint64   `json:"v"`
 }
 
-// Node is what a source may use of its node.
+// Node is the part of a cluster node that a Source may use.
 type Node struct {
 	Machine   *raftfsm.Machine
 	Now       func() sqs.Time
 	LongPolls *line.Line
-	// Workers are for worker.Find. They also exist while the node does not lead.
+	// Workers lists the leader workers, for use with worker.Find. They also exist on a follower.
 	Workers []worker.Worker
 }
 
@@ -68,7 +68,7 @@ func (s *Source) isWanted(pins []metricstore.Metric) bool {
 	})
 }
 
-// localColumns has a bit for each column that TakeLocal supplies.
+// localColumns returns a bitmask of the columns that TakeLocal supplies.
 func (s *Source) localColumns() (mask uint32) {
 	for i, c := range s.Schema.Columns {
 		if s.TakeLocal != nil && (c.Kind == metricstore.Increment || c.Kind == metricstore.SizeIncrement) {

@@ -11,25 +11,25 @@ import (
 
 const (
 	chartMinutes = 180
-	// shortestSpan is the least time over which a rate is computed, other than a whole minute.
+	// shortestSpan is the shortest interval over which a rate is computed, unless the interval is a whole minute.
 	shortestSpan = 10 * time.Second
 )
 
-// Chart reads some columns of a schema as they were sampled. Unlike [Store.Read] it gives counters as rates
+// Chart reads selected columns of a schema, one row per sample. Unlike [Store.Read], it returns counters as rates
 // between samples, so it also covers the minutes around a late or skipped sample.
 type Chart struct {
 	store   *Store
 	table   *table
-	columns []int // -1 for an empty name
+	columns []int // column indexes; -1 where Store.Chart was given an empty name
 }
 
-// ChartRow has gauges as of a moment, and counters per second since the sample before. NaN is unknown.
+// ChartRow is one sample: gauge values at time At, and counters as rates per second. NaN means unknown.
 type ChartRow struct {
 	At     clustertime.Time
 	Values []float64
 }
 
-// ChartRows is the past of a series.
+// ChartRows is the chart history of one series.
 type ChartRows struct {
 	Rows    []ChartRow // oldest first
 	Partial bool       // earlier rows were not kept for lack of space
@@ -83,7 +83,7 @@ func (c Chart) past(from clustertime.Time, t *table, key string) (past ChartRows
 	return past
 }
 
-// Present returns the row that a sample at this time would add.
+// Present returns the row that sampling r at the given time would produce, without storing it.
 func (c Chart) Present(at clustertime.Time, r Reading) ChartRow {
 	c.store.mu.RLock()
 	defer c.store.mu.RUnlock()
@@ -91,7 +91,7 @@ func (c Chart) Present(at clustertime.Time, r Reading) ChartRow {
 	return c.row(minuteInfo{at: at, span: c.table.baselines.span(at)}, &values, lost)
 }
 
-// PresentTotals is Present for the totals of all series. It returns a function that looks up an account, or "".
+// PresentTotals is Present for totals. The returned function gives an account's row, or the overall row for "".
 func (c Chart) PresentTotals(at clustertime.Time, readings iter.Seq[Reading]) func(account string) ChartRow {
 	c.store.mu.RLock()
 	defer c.store.mu.RUnlock()

@@ -9,16 +9,16 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Each walk function writes or reads its value, depending on the direction of the walk.
+// Each walk function both encodes and decodes its value: fields.Walk.Reading selects the direction.
 
-// fingerprint changes with the schema, so that the file's data is never read with another layout.
+// fingerprint returns a hash of the schema, so that saved data is never decoded with a different layout.
 func fingerprint(schema *Schema) uint64 {
 	h := fnv.New64a()
-	_, _ = fmt.Fprintf(h, "%+v", *schema) // a hash never fails
+	_, _ = fmt.Fprintf(h, "%+v", *schema) // writing to a hash never fails
 	return h.Sum64()
 }
 
-// walkRing covers the positions from the given one on. Reading sets them, and leaves the earlier ones.
+// walkRing encodes or decodes the ring's values from position from onward. Decoding keeps earlier positions.
 func walkRing[T comparable](f *fields.Walk, r *ring[T], size int, from int64, item func(*fields.Walk, T) T) {
 	var zero T
 	for from = max(from, r.head-int64(len(r.slots))+1); from <= r.head && r.get(from) == zero; {
@@ -50,7 +50,7 @@ func (s *minuteSet) walk(f *fields.Walk) {
 	walkRing(f, &s.words, minuteSetWords, int64(never), (*fields.Walk).U64)
 }
 
-// walkField assigns only when reading, because a store is written while others read it.
+// walkField assigns to the field only when decoding, because other goroutines read the store while it is saved.
 func walkField[T any](f *fields.Walk, field *T, item func(*fields.Walk, T) T) {
 	if value := item(f, *field); f.Reading {
 		*field = value
@@ -89,7 +89,7 @@ func (u *update) walk(f *fields.Walk) {
 	})
 }
 
-// walk covers everything but the series.
+// walk encodes or decodes the table, except for its series.
 func (t *table) walk(f *fields.Walk) {
 	walkMinutes(f, &t.last, &t.forgottenThrough)
 	walkRing(f, &t.minutes, KeptMinutes, int64(never), walkMinuteInfo)
@@ -134,7 +134,7 @@ func walkCustomID(f *fields.Walk, id customID) customID {
 	return customID{f.Text(id.key), f.Text(id.unit)}
 }
 
-// walk covers all series, or only what has changed since they were last written.
+// walk encodes or decodes the custom metrics. Unless all is set, it encodes only the changes since the last save.
 func (c *customMetrics) walk(f *fields.Walk, all bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,11 +9,11 @@ import (
 
 // The limits of custom metrics, which the caller of [Store.Put] enforces.
 const (
-	MaxCustomSeries    = 2000 // pairs of a metric and a unit, of all accounts
-	MaxCustomNameBytes = 2048 // the [Metric.Size] of each
+	MaxCustomSeries    = 2000 // distinct (metric, unit) pairs across all accounts
+	MaxCustomNameBytes = 2048 // maximum [Metric.Size] of one metric
 )
 
-// backdating is how many minutes older than its log entry a datum is assumed to be, if the entry was missed.
+// backdating is how many minutes before a skipped log entry its data is assumed to reach back.
 const backdating = 2
 
 // Datum adds samples to one minute of a custom metric.
@@ -28,31 +28,31 @@ type customMetrics struct {
 	mu     sync.Mutex
 	series []*customSeries // sorted by key and unit
 
-	index uint64 // the log has been seen up to here
-	now   Minute // of that index
-	// Only in a minute that was closed on time and without interruption does no data mean missing data.
+	index uint64 // last log index seen
+	now   Minute // minute of the entry at index
+	// closed holds the minutes closed on time and without interruption. Only there is absent data missing, not unknown.
 	closed           minuteSet
-	missed           minuteSet // may have data in entries that were not seen
+	missed           minuteSet // minutes that may have data in log entries that this node skipped
 	forgottenThrough Minute    // the last minute with data of an evicted series
 
-	evicted []customID // those that the file still has
+	evicted []customID // evicted series that are still in the file
 }
 
 type customID struct{ key, unit string }
 
 type customSeries struct {
 	customID
-	newest      Minute // with data
+	newest      Minute // newest minute with data
 	lostThrough Minute
 	hasData     minuteSet
 	minutes     ring[Stats]
 	blocks      ring[Stats]
 
-	saved       bool   // the file has it
-	unsavedFrom Minute // the oldest minute that has changed since; unchanged if after newest
+	saved       bool   // the series has been written to the file
+	unsavedFrom Minute // oldest minute changed since the last save; greater than newest if none
 }
 
-// The rings also hold the open minute.
+// Ring sizes for custom metrics, with one extra slot for the current, still open minute.
 const (
 	customMinutes = FineMinutes + 1
 	customBlocks  = keptBlocks + 1
@@ -81,9 +81,9 @@ func (c *customMetrics) search(id customID) (int, bool) {
 	})
 }
 
-// Put adds the data of a log entry, unless the store has seen that index. Entries must come in log order.
-// Data ahead of now counts as now, and data older than the retention is dropped. A series beyond
-// MaxCustomSeries evicts the one with the oldest data. Put does no I/O and does not wait for Add.
+// Put adds the custom metric data of a log entry, unless the store has already seen that index. Entries must come in
+// log order. Data later than now is recorded at now, and data older than the retention is dropped. Beyond
+// MaxCustomSeries, a new series evicts the least recently updated one. Put does no I/O and does not wait for Add.
 func (s *Store) Put(index uint64, now Minute, data []Datum) {
 	c := &s.custom
 	c.mu.Lock()
@@ -111,7 +111,7 @@ func (c *customMetrics) seriesFor(id customID) *customSeries {
 			c.evicted = append(c.evicted, oldest.customID)
 		}
 	}
-	id.unit = strings.Clone(id.unit) // it may be part of a large request
+	id.unit = strings.Clone(id.unit) // do not retain the large request that the string may point into
 	i, _ := c.search(id)
 	c.series = slices.Insert(c.series, i, &customSeries{customID: id, newest: never, lostThrough: c.forgottenThrough, unsavedFrom: never})
 	return c.series[i]

@@ -16,10 +16,10 @@ type erasure struct {
 	minute  Minute
 }
 
-// EraseAccount drops all metrics of an account that was deleted at a time in the given minute, because a
-// new account can have the same ID. It does nothing for a deletion that it has seen, also before a
-// restart. It must precede the Put of any later log entry, and does not wait for a Save.
-// A file that is written meanwhile lacks the deletion, so after a crash the account is erased again.
+// EraseAccount drops all metrics of a deleted account, because a new account can reuse the ID. The arguments give the
+// time and minute of the deletion. A deletion that was already seen, even before a restart, is ignored. The call must
+// precede the Put of any later log entry, and does not wait for a running Save. The file from such a Save lacks the
+// deletion, so the account is erased again after a crash.
 func (s *Store) EraseAccount(account string, at clustertime.Time, minute Minute) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -37,7 +37,8 @@ func (s *Store) EraseAccount(account string, at clustertime.Time, minute Minute)
 	s.custom.series = slices.DeleteFunc(s.custom.series, func(one *customSeries) bool { return strings.HasPrefix(one.key, prefix) })
 }
 
-// withoutErased leaves out the readings that may be of a deleted account: a sample is read before it is added.
+// withoutErased filters out readings that may belong to a deleted account, which can be erased between taking a sample
+// and adding it.
 func (s *Store) withoutErased(batch Batch, minute Minute) Batch {
 	all := batch.Readings
 	batch.Readings = func(yield func(Reading) bool) {

@@ -21,7 +21,7 @@ const (
 	format = "holdfast metric history 1"
 
 	maxAppendedMinutes = 180     // bounds the time to load the file
-	minAppendedBytes   = 1 << 20 // or the size of the checkpoint, if that is larger
+	minAppendedBytes   = 1 << 20 // appended bytes that trigger a rewrite; raised to the checkpoint's size if larger
 	checkpointPartSize = 64 << 10
 )
 
@@ -40,17 +40,17 @@ var (
 	errAheadOfLog = errors.New("it is ahead of the Raft log")
 )
 
-// File says where a store is saved.
+// File configures the file in which a store is saved.
 type File struct {
 	Path string
-	// Owner identifies the log whose indexes and counters the store has seen. Another owner's file is discarded.
+	// Owner identifies the Raft log that the store's data derives from. A file with another owner is discarded.
 	Owner string
-	// LastIndex is the end of that log. A file that has seen later entries is discarded, because the
-	// log was emptied or replaced by an older copy, and will use those indexes again.
+	// LastIndex is the last index of the Raft log. A file that has seen later entries is discarded, because the log was
+	// emptied or replaced by a stale data directory, and will reuse those indexes.
 	LastIndex uint64
 	Key       *encryption.Key // nil: not encrypted
 	Logger    *slog.Logger
-	// DiskIsLow, if not nil, suspends saving while it returns true, which leaves the space to the log.
+	// DiskIsLow, if not nil, suspends saving while it returns true, to leave the disk space to the Raft log.
 	DiskIsLow func() bool
 }
 
@@ -58,8 +58,8 @@ type file struct {
 	File
 	cipher *encryption.Items
 
-	unsaved         map[*table]*update // of the last minute
-	current         bool               // the file has everything else
+	unsaved         map[*table]*update // updates of the last minute, not yet written
+	current         bool               // the file is up to date except for unsaved
 	end, checkpoint records            // the positions after the last record and after the checkpoint
 	failing         bool
 }
@@ -78,8 +78,9 @@ func Open(config File, schemas ...*Schema) *Store {
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		f.Logger.Warn("metric history discarded", "file", f.Path, "error", err)
-		// It may be plaintext on a node that is now encrypted, or be accepted once the log has grown.
-		_ = os.Remove(f.Path) // the first save replaces it, or reports the problem
+		// Remove the file: it may be plaintext on a node that is now encrypted, or be wrongly accepted once the log has
+		// grown.
+		_ = os.Remove(f.Path) // if this fails, the first Save replaces the file or logs the error
 		s = New(schemas...)
 	}
 	s.file = f
@@ -121,7 +122,7 @@ func (f *file) load(s *Store) error {
 	}
 }
 
-// loadRecord reports whether the record ends the checkpoint or a minute.
+// loadRecord applies one record to the store, and reports whether the record ends the checkpoint or a minute.
 func (s *Store) loadRecord(record []byte) (complete bool, err error) {
 	items := fields.Walk{Data: record, Reading: true}
 	for len(items.Data) > 0 {
@@ -155,7 +156,7 @@ func (s *Store) loadRecord(record []byte) (complete bool, err error) {
 	return complete, items.End()
 }
 
-// allTables includes those of the totals.
+// allTables returns each schema's table, and its table of totals if it has one.
 func (s *Store) allTables() (all []*table) {
 	for _, t := range s.tables {
 		if all = append(all, t); t.totals != nil {
@@ -231,7 +232,7 @@ func (f *file) appendMinute(s *Store) error {
 	return errors.Join(f.end.write(out, b.finish(s, false)), out.Close())
 }
 
-// replace syncs the new file before it renames it, because a crash could otherwise lose the whole history.
+// replace rewrites the file as a checkpoint. It syncs before renaming, or a crash could lose the whole history.
 func (f *file) replace(s *Store) error {
 	temp, err := os.OpenFile(f.Path+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {

@@ -1,10 +1,10 @@
 package metricstore
 
-// history is the past of a series that is busy or pinned.
+// history holds the past values of a series that is among the busiest or is pinned.
 type history struct {
-	columns []*column // nil: not kept, or zero throughout
-	absent  minuteSet // between a deletion and the next creation
-	lost    minuteSet // the cumulative columns had no usable baseline
+	columns []*column // an element is nil if that column is not kept or has always been zero
+	absent  minuteSet // minutes between a deletion of the series and its re-creation
+	lost    minuteSet // minutes in which the cumulative columns had no usable baseline
 }
 
 // column holds the values of one column of a series. Only values other than zero are written.
@@ -12,15 +12,15 @@ type column struct {
 	lostThrough Minute // the series' lostThrough when the column was created
 	minutes     numbers
 
-	// The blocks are kept for metrics only, and contain only known minutes.
+	// Five-minute blocks are kept only for columns that a named metric needs, and include only known minutes.
 	nonzero        minuteSet
 	sums, min, max numbers // min and max are of the nonzero values of a gauge
 }
 
-// The most memory that the parts of a history take, as the allocator rounds them. The high words of
-// numbers are counted for sizes only: other values stay far below 32 bits.
+// Upper bounds on the memory of a history's parts, including allocator rounding. The high 32 bits of a numbers ring are
+// counted only for size columns, because other values stay far below 32 bits.
 const (
-	historyBytes = 96 + 2*minuteSetBytes // and a pointer per column
+	historyBytes = 96 + 2*minuteSetBytes // excludes the pointer that a history has for each column
 	columnBytes  = 208
 	minutesBytes = 768
 	blocksBytes  = 1280

@@ -9,9 +9,9 @@ import (
 // Filter selects metrics of one account. Its other fields match everything when they are empty.
 type Filter struct {
 	Account, Namespace, Name string
-	Dimensions               []Dimension // one without a Value matches any value
-	Exact                    bool        // the metric has no other dimensions
-	ActiveSince              Minute      // the series exists, or has data from this minute on
+	Dimensions               []Dimension // a dimension with an empty Value matches any value
+	Exact                    bool        // match only metrics that have no dimensions besides these
+	ActiveSince              Minute      // match only series that still exist or have data from this minute on
 }
 
 func (f *Filter) matchesName(namespace, name string) bool {
@@ -31,7 +31,7 @@ func (f *Filter) names(dimension string) bool {
 	return slices.ContainsFunc(f.Dimensions, func(d Dimension) bool { return d.Name == dimension })
 }
 
-// prefix returns what the keys of the account's series begin with, given the leading parts that are not empty.
+// prefix returns the series key prefix made of the account and the parts before the first empty one.
 func (f *Filter) prefix(parts ...string) string {
 	if i := slices.Index(parts, ""); i >= 0 {
 		parts = parts[:i]
@@ -39,7 +39,8 @@ func (f *Filter) prefix(parts ...string) string {
 	return seriesKey(f.Account, parts)
 }
 
-// A cursor is a byte for the table, the key of the series, and a byte for the column. Custom metrics come last.
+// cursor is a position in List's output, encoded as a table byte, the series key and a column byte. Custom metrics come
+// last.
 type cursor struct {
 	table  int
 	key    string
@@ -57,8 +58,8 @@ func parseCursor(text string) cursor {
 	return cursor{int(text[0]), text[1 : len(text)-1], int(text[len(text)-1])}
 }
 
-// List returns up to limit metrics, in an order that does not depend on which others exist. It continues at the
-// cursor that an earlier call returned, or starts at "". The cursor it returns is "" at the end, and is not text.
+// List returns up to limit metrics that match f, in an order that is stable as metrics come and go. Pass "" as after to
+// start, or the cursor from an earlier call to continue. The returned cursor is binary, and "" at the end.
 func (s *Store) List(f Filter, after string, limit int) (metrics []Metric, next string) {
 	for at, m := range s.matches(&f, parseCursor(after)) {
 		if len(metrics) >= limit {

@@ -13,7 +13,7 @@ import (
 // Minute numbers the minutes of cluster time from the Unix epoch.
 type Minute int64
 
-// never is before every minute, and far enough from the type's limit for arithmetic.
+// never is a sentinel earlier than every minute, but far enough from MinInt64 that arithmetic cannot overflow.
 const never Minute = math.MinInt64 / 2
 
 // MinuteOf returns the minute that contains t. Only tests use a length other than time.Minute.
@@ -26,13 +26,13 @@ func (m Minute) Start(length time.Duration) clustertime.Time {
 	return clustertime.Time(int64(m) * length.Milliseconds())
 }
 
-// block numbers the blocks of CoarsePeriod minutes.
+// block returns the number of the CoarsePeriod-minute block that contains m.
 func (m Minute) block() int64 { return floorDiv(int64(m), CoarsePeriod) }
 
 // Retention, in minutes. Alarms look a few periods further back than three hours or a day.
 const (
-	FineMinutes  = 185  // the newest closed minutes can be read one by one
-	CoarsePeriod = 5    // older ones in blocks that start at a multiple of this
+	FineMinutes  = 185  // this many of the newest closed minutes are kept individually
+	CoarsePeriod = 5    // older minutes are kept in aligned blocks of this length
 	KeptMinutes  = 1450 // nothing older is kept
 
 	keptBlocks = KeptMinutes/CoarsePeriod + 1
@@ -62,7 +62,7 @@ func sortedDimensions(dimensions []Dimension) []Dimension {
 	})
 }
 
-// Stats summarizes samples. Its zero value has none.
+// Stats summarizes a set of samples. The zero value is the empty set.
 type Stats struct{ Count, Sum, Min, Max float64 }
 
 func (s Stats) plus(other Stats) Stats {

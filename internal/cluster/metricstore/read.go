@@ -3,19 +3,19 @@ package metricstore
 // Point is one period of a metric. It has data if Count is positive. It is missing if Count, Unknown
 // and Expired are all zero.
 type Point struct {
-	Stats // of what is known
+	Stats // statistics of the known minutes
 	// Unknown counts the minutes that this node does not know completely, including those not yet closed.
 	Unknown int
-	// Expired counts the minutes that no node has: those beyond KeptMinutes, and those beyond FineMinutes
-	// if the period does not consist of whole blocks there. In the latter case the period has no data.
+	// Expired counts the minutes that no node retains: those older than KeptMinutes, and those older than FineMinutes
+	// if that part of the period is not aligned to whole blocks. In the latter case the point has no data.
 	Expired int
-	// Provisional means that it includes a gauge from a late sample, which alarms must not rely on.
+	// Provisional is set if Stats includes a gauge from a late sample, which alarms must not rely on.
 	Provisional bool
-	// Timely is what they can rely on in a provisional point: Stats without the minutes and blocks of late samples.
+	// Timely is Stats without the minutes and blocks of late samples. Alarms use it for a provisional point.
 	Timely Stats
 }
 
-// Series is consecutive periods of a metric in one unit.
+// Series holds consecutive periods of a metric in one unit.
 type Series struct {
 	Unit    string
 	Points  []Point
@@ -41,13 +41,13 @@ func (s *Store) Read(m Metric, from Minute, period, n int) []Series {
 	return []Series{result}
 }
 
-// reader adds the parts of a period to its point.
+// reader adds single minutes and five-minute blocks of a metric to a Point.
 type reader interface {
 	addMinute(p *Point, m Minute)
 	addBlock(p *Point, first Minute)
 }
 
-// readPeriods counts the retention back from the minute last. Nothing is known after the minute newest.
+// readPeriods reads n periods starting at from. Retention counts back from last; minutes after newest are unknown.
 func readPeriods(r reader, last, newest, from Minute, period, n int) []Point {
 	oldest, oldestFine := blockBoundary(last-KeptMinutes+1), last-FineMinutes+1
 	points := make([]Point, n)
@@ -77,14 +77,14 @@ func blockBoundary(m Minute) Minute { return Minute((m + CoarsePeriod - 1).block
 // columnReader reads a metric that a schema declares.
 type columnReader struct {
 	table   *table
-	series  *series // nil if it is not tracked
+	series  *series // nil if the table does not track the series
 	index   int
-	first   Minute // of the cluster
+	first   Minute // minute in which the cluster was created
 	partial bool
 	late    bool // the minute or block that is being read has a gauge from a late sample
 }
 
-// addGauge adds the samples of the minute or block that was read last.
+// addGauge adds s, the gauge samples of the minute or block just read, to p. Late samples make p provisional.
 func (r *columnReader) addGauge(p *Point, s Stats) {
 	switch {
 	case r.late && !p.Provisional:
@@ -112,7 +112,7 @@ func (r *columnReader) lostThrough() Minute {
 	return of(r.index)
 }
 
-// hasData reports whether the minute has a value, and notes in p if it is unknown.
+// hasData reports whether minute m has a value. If the minute is unknown, it increments p.Unknown.
 func (r *columnReader) hasData(p *Point, m Minute, kept bool) bool {
 	t, s := r.table, r.series
 	info, kind := t.minutes.get(int64(m)), t.Columns[r.index].Kind

@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/internal/lib/encryption"
 )
 
-// A record is its length and its CRC-32C, four bytes each, and then its contents. With a key, the
-// contents are encrypted as the item with the record's number.
+// A record consists of a 4-byte length, a 4-byte CRC-32C and the contents. If there is a key, the contents are
+// encrypted with the record's number as the item number.
 const recordHeaderSize = 8
 
 var (

@@ -23,7 +23,7 @@ func (r *ring[T]) get(position int64) (value T) {
 	return value
 }
 
-// set writes a value, unless the position is too old. Every call on a ring passes the same size.
+// set stores a value, unless the position is too old for the ring. All calls on a ring must pass the same size.
 func (r *ring[T]) set(position int64, value T, size int) {
 	var zero T
 	if r.slots == nil {
@@ -64,7 +64,7 @@ func (n *numbers) set(position int64, value uint64, size int) {
 	}
 }
 
-// minuteSet is a set of minutes that covers the retention.
+// minuteSet is a bitset of minutes, large enough to cover the retention period.
 type minuteSet struct{ words ring[uint64] }
 
 const minuteSetWords = KeptMinutes/64 + 2

@@ -8,12 +8,12 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// baselines describes the cumulative values that the series of a table remember from the last sample.
+// baselines describes the last sample, whose cumulative values are subtracted from the next to get increments.
 type baselines struct {
 	taken      bool
 	at         clustertime.Time
-	aligned    uint32 // the columns whose baselines are those of the end of the table's last minute
-	incomplete bool   // a series that is not tracked may have existed then
+	aligned    uint32 // bitmask of the columns whose baseline is exact as of the end of the table's last minute
+	incomplete bool   // an untracked series may have existed at the last sample
 }
 
 // span returns the time since the baselines were taken, or 0 if there are none.
@@ -24,8 +24,8 @@ func (b baselines) span(at clustertime.Time) time.Duration {
 	return max(0, at.Sub(b.at))
 }
 
-// increments replaces the cumulative values of a reading by their growth since the last sample. If that is
-// not known for this series, they become 0, and lost is true. The series is nil if it is not tracked.
+// increments replaces the cumulative values of a reading with their growth since the last sample. If the growth is
+// unknown, it sets them to 0 and returns true. s is nil for an untracked series.
 func (t *table) increments(s *series, incarnation uint64, values []uint64) (lost bool) {
 	var baseline row
 	if s != nil && s.incarnation == incarnation {
@@ -51,8 +51,8 @@ func clearColumns(values []uint64, columns uint32) {
 	}
 }
 
-// prepare turns a batch into an update, and makes its readings the baselines.
-// If jumped is true, the state was replaced since the last sample.
+// prepare turns a batch into an update, and makes the batch's readings the new baselines. jumped is true if a snapshot
+// has replaced the state since the last sample.
 func (t *table) prepare(sample *Sample, batch Batch, jumped bool) *update {
 	u := &update{minute: sample.Minute, info: t.infoOf(sample, batch, jumped)}
 	var nonzero uint32

@@ -8,17 +8,17 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// Kind says how the values of a column are reported and aggregated.
+// Kind determines how the values of a column are reported and aggregated.
 type Kind uint8
 
-// The kinds of columns. Counters read as one sample of 1 per event, or one sample of 0 in a minute without
-// events. Sizes read as one sample of the mean per event, and are missing in a minute without events.
+// Column kinds. When read, a counter yields one sample of value 1 per event, or a single 0 in a minute without events.
+// A size yields one sample of the mean size per event, and is missing in a minute without events.
 const (
 	Gauge         Kind = iota // a sample at the end of the minute
 	Counter                   // a cumulative number of events
 	Increment                 // the number of events in this minute
-	Size                      // a cumulative sum over the events of a Counter
-	SizeIncrement             // this minute's sum over the events of an Increment
+	Size                      // cumulative total size of the events that a Counter column counts
+	SizeIncrement             // total size of this minute's events in an Increment column
 )
 
 func (k Kind) cumulative() bool { return k == Counter || k == Size }
@@ -26,21 +26,21 @@ func (k Kind) isSize() bool     { return k == Size || k == SizeIncrement }
 
 // Column is one value that every series of a schema reports.
 type Column struct {
-	Namespace, Name, Unit string // without a Name it is not a metric, but only charted or counted
+	Namespace, Name, Unit string // a column without a Name is not a metric; it is only charted or counted
 	Kind                  Kind
 	Count                 int    // for sizes: the index of the column that counts the events
-	Chart                 string // its name for [Store.Chart], if any
-	Max                   bool   // the total of this gauge is the maximum, not the sum
+	Chart                 string // name by which [Store.Chart] selects the column, if any
+	Max                   bool   // totals take the maximum of this gauge instead of the sum
 }
 
 // Schema declares the metrics of one type of resource, such as queues. It must not change after [New].
 type Schema struct {
-	Name       string // unique
+	Name       string // unique within a store
 	Dimensions []string
 	Columns    []Column // at most 32
 	Keep       int      // how many of the busiest series have a history
-	// MaxBytes, unless 0, limits the memory of those histories and of the pinned ones. If the busiest
-	// series use too many columns, fewer than Keep have one. Pinned metrics are kept even beyond it.
+	// MaxBytes, unless 0, limits the memory of all histories, including pinned ones. If the busiest series use many
+	// columns, fewer than Keep of them get a history. Pinned metrics are kept even beyond the limit.
 	MaxBytes int
 	Totals   bool // also add up the charted columns by account
 	OnDemand bool // a series without a reading is unknown, not missing
@@ -51,7 +51,7 @@ const (
 	allColumns = 1<<maxColumns - 1
 )
 
-// has reports whether a set of columns, one bit each, contains a column.
+// has reports whether the bitmask columns contains the given column.
 func has(columns uint32, column int) bool { return columns>>column&1 != 0 }
 
 func (s *Schema) validate() error {
@@ -67,7 +67,7 @@ func (s *Schema) validate() error {
 	return nil
 }
 
-// columnsWhere returns the set of the columns that match.
+// columnsWhere returns a bitmask of the columns for which match returns true.
 func (s *Schema) columnsWhere(match func(Column) bool) (columns uint32) {
 	for i, c := range s.Columns {
 		if match(c) {
@@ -77,7 +77,7 @@ func (s *Schema) columnsWhere(match func(Column) bool) (columns uint32) {
 	return columns
 }
 
-// inputs returns the set of the columns that are needed to read a column.
+// inputs returns a bitmask of the columns needed to read a column: the column itself and, for a size, its count.
 func (s *Schema) inputs(column int) uint32 {
 	if c := s.Columns[column]; c.Kind.isSize() {
 		return 1<<column | 1<<c.Count
@@ -98,17 +98,17 @@ func (s *Schema) key(account string, dimensions []Dimension) (string, bool) {
 	return seriesKey(account, values), true
 }
 
-// Reading is one series at the end of a minute. The store copies what it keeps.
+// Reading holds the values of one series at the end of a minute. The store copies what it keeps.
 type Reading struct {
 	Account     string
 	Dimensions  []string // the values, in the schema's order; empty if the series lacks that dimension
-	Incarnation uint64   // when it changes, the series continues, and its counters have restarted from 0
-	Backlog     uint64   // together with the minute's events, how busy the series is
+	Incarnation uint64   // a change means that the series' counters have restarted from 0
+	Backlog     uint64   // added to the minute's event count to rank how busy the series is
 	Omit        uint32   // the columns that this series does not have, one bit each
 	Values      []uint64 // one per column
 }
 
-// Batch has the readings of one schema.
+// Batch holds the readings of all series of one schema.
 type Batch struct {
 	Schema *Schema
 	// Readings yields every series that exists, idle or not. It runs under the store's lock.
@@ -116,17 +116,17 @@ type Batch struct {
 	Unknown  uint32 // the columns that are unknown for all series, one bit each
 }
 
-// Sample closes a minute. The minute is unknown for a schema that has no batch.
+// Sample holds the readings that close one minute. The minute is unknown for a schema that has no batch.
 type Sample struct {
 	Minute Minute
-	At     clustertime.Time // when it was taken
+	At     clustertime.Time // when the sample was taken
 	Index  uint64           // a log index up to which every [Store.Put] has been called
-	First  Minute           // in which the cluster was created, or 0; earlier minutes are missing, not unknown
-	// Late means that it shows the state at some time after the end of the minute. Its gauges are
-	// provisional. Counters are unknown in this minute, and in the next unless they were all zero.
+	First  Minute           // minute in which the cluster was created, or 0; earlier minutes are missing, not unknown
+	// Late means that the sample was taken too long after the end of the minute. Its gauges are provisional. Counters
+	// are unknown in this minute, and in the next unless they were all zero.
 	Late bool
-	// Interrupted means that the node was down or not ready for a part of the minute. Clients may
-	// have been unable to send data, so a custom metric without any is unknown, not missing.
+	// Interrupted means that the node was down or not ready for part of the minute. Clients may have been unable to
+	// send data, so a custom metric without data is unknown, not missing.
 	Interrupted bool
 	Batches     []Batch
 }

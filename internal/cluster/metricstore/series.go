@@ -3,28 +3,28 @@ package metricstore
 import "encoding/binary"
 
 const (
-	// A series is as busy as in its busiest minute, which fades by this factor with each later one.
+	// fading is the per-minute decay of a series' busy score, which is the decayed activity of its busiest minute.
 	fading = 0.9
-	// A series takes the place of a kept one if it is this many times as busy. Otherwise near
-	// equals would take turns, and neither would have a history.
+	// tenure is how many times busier a series must be to take over another's history slot. Otherwise series with
+	// similar activity would keep displacing each other, and neither would build a history.
 	tenure = 2
 )
 
-// series is one queue, topic or the like. A table has many, so it is small.
+// series is the state of one resource, such as a queue or topic. It is kept small because a table holds many.
 type series struct {
 	key            string
-	since, through Minute // the first and last minute in which it existed
-	lastActive     Minute // the last minute with a value other than zero, or in which it was created again
+	since, through Minute // first and last minute in which the series existed
+	lastActive     Minute // last minute with a nonzero value, or in which the series was re-created
 	lostThrough    Minute // the last minute with a value that was not kept
 	busy           float64
-	latest         packed // the values of the table's last minute, if that is lastActive
-	omit, pinned   uint32 // sets of columns
+	latest         packed // values for the table's last minute, if the series was active in it
+	omit, pinned   uint32 // bitmasks of the omitted and the pinned columns
 	exists         bool
 	latestLost     bool // the cumulative columns of latest are unknown
-	kept           bool // it is among the busiest
+	kept           bool // the series is among the busiest, so it has a full history
 	history        *history
 
-	// These are not saved: counters are unknown across a restart.
+	// The following fields are not saved, so counters are unknown across a restart.
 	incarnation uint64
 	baseline    packed // the cumulative columns at the last sample
 }
@@ -40,7 +40,7 @@ func (s *series) column(i int) *column {
 	return s.history.columns[i]
 }
 
-// usedColumns returns the set of the columns that a full history has, including those of the latest values.
+// usedColumns returns a bitmask of the columns that are in the history or have a nonzero latest value.
 func (s *series) usedColumns() (columns uint32) {
 	for i, value := range s.latest.unpack() {
 		if value != 0 || s.history != nil && i < len(s.history.columns) && s.history.columns[i] != nil {
@@ -62,7 +62,7 @@ func (s *series) lostIn(m, last Minute) bool {
 	return m == last && s.latestLost || s.history != nil && s.history.lost.contains(m)
 }
 
-// claim ranks the series that compete for a history.
+// claim returns the series' priority for a history slot. A series that already has a slot gets a bonus.
 func (s *series) claim() float64 {
 	if s.kept {
 		return s.busy * tenure
@@ -76,7 +76,7 @@ type row [maxColumns]uint64
 // packed is a row as varints, without its trailing zeros.
 type packed string
 
-// pack returns the values of some columns. It returns old, without allocating, if they are equal.
+// pack encodes the values of the columns in the bitmask. If the result equals old, it returns old without allocating.
 func pack(values []uint64, columns uint32, old packed) packed {
 	var buffer [maxColumns * binary.MaxVarintLen64]byte
 	data, end := buffer[:0], 0

@@ -12,22 +12,22 @@ type Store struct {
 	columns map[metricName]columnRef
 	custom  customMetrics // has its own lock, because the goroutine that applies the log writes to it
 
-	restoredIndex  atomic.Uint64 // of the newest snapshot
-	unsavedErasure atomic.Bool   // the file may have an account that was erased
+	restoredIndex  atomic.Uint64 // log index of the most recently restored snapshot
+	unsavedErasure atomic.Bool   // the file may still contain an erased account
 
-	// writer serializes Add and Save. With it, a table can be read without mu, except for its list of
-	// series, so nobody else waits for the disk.
+	// writer serializes Add and Save. Its holder may read a table without mu, except for the list of series, so readers
+	// of the store never wait for disk I/O.
 	writer       sync.Mutex
-	file         *file // nil: in memory only
+	file         *file // nil if the store is in memory only
 	sampledIndex uint64
 
-	mu          sync.RWMutex       // guards the contents of the tables and the following
-	erased      map[string]erasure // by account
+	mu          sync.RWMutex       // guards the contents of the tables, and the fields below
+	erased      map[string]erasure // keyed by account ID
 	first, last Minute
 }
 
-// maxStepBack is how many minutes the store waits for a clock that went back. Cluster time can do that
-// when an idle cluster restarts. After a larger step, the store starts again rather than ignore all samples.
+// maxStepBack is the largest backward clock step, in minutes, that the store waits out. Cluster time can go back when
+// an idle cluster restarts. After a larger step, the store clears its samples rather than ignore all new ones.
 const maxStepBack = 5
 
 type metricName struct{ namespace, name string }
@@ -56,7 +56,7 @@ func New(schemas ...*Schema) *Store {
 	return s
 }
 
-// table panics if the schema was not passed to New.
+// table returns the table of the named schema. It panics if the schema was not passed to New.
 func (s *Store) table(schema string) *table {
 	i := slices.IndexFunc(s.tables, func(t *table) bool { return t.Name == schema })
 	if i < 0 {
@@ -72,7 +72,7 @@ func (s *Store) Last() (Minute, bool) {
 	return s.last, s.last != never
 }
 
-// Pin replaces the set of metrics that are kept however quiet they are. It takes effect with the next sample.
+// Pin replaces the set of metrics whose history is kept regardless of activity. It takes effect with the next sample.
 func (s *Store) Pin(metrics []Metric) {
 	pins := map[*table]map[string]uint32{}
 	for _, t := range s.tables {
@@ -104,8 +104,8 @@ func (s *Store) resolve(m Metric) (ref columnRef, key string, ok bool) {
 	return ref, key, ok
 }
 
-// Add closes a minute, unless that or a later one is closed. Skipped minutes are unknown, and so are the
-// cumulative columns in the minute after them.
+// Add records a sample and closes its minute, unless that minute or a later one is already closed. Skipped minutes are
+// unknown, and so are the cumulative columns in the minute after a gap.
 func (s *Store) Add(sample Sample) {
 	s.writer.Lock()
 	defer s.writer.Unlock()
@@ -130,7 +130,7 @@ func (s *Store) Add(sample Sample) {
 	}
 }
 
-// clear drops the samples, which are ahead of cluster time.
+// clear drops all samples. It is called when cluster time has gone back by more than maxStepBack.
 func (s *Store) clear() {
 	for _, t := range s.tables {
 		t.clear()
@@ -141,9 +141,9 @@ func (s *Store) clear() {
 	}
 }
 
-// Restored reports that a snapshot has replaced the state, at startup or later. It takes the index and
-// the minute of the snapshot's last entry, and must precede the next Put. Cumulative columns are unknown
-// in the next minute, and custom metrics in the minutes whose entries the store has not seen.
+// Restored notifies the store that a snapshot has replaced the state, at startup or later. It takes the index and
+// minute of the snapshot's last entry, and must precede the next Put. Cumulative columns become unknown in the next
+// minute, and custom metrics in the minutes whose entries the store has not seen.
 func (s *Store) Restored(index uint64, at Minute) {
 	s.restoredIndex.Store(index)
 	s.custom.skipTo(index, at)

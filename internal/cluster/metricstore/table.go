@@ -11,17 +11,18 @@ import (
 )
 
 const (
-	// A table tracks this many series for each one that it keeps. A series that is only tracked has its last minute.
+	// trackedPerKept is how many series a table tracks per history slot. A series without a slot has only its last
+	// minute.
 	trackedPerKept = 50
-	// maxKeyBytes exceeds the key of any resource. A longer one is not worth pinning.
+	// maxKeyBytes is longer than the series key of any real resource, so Pin ignores longer keys.
 	maxKeyBytes = 400
 )
 
-// table has the series of one schema.
+// table holds all series of one schema.
 type table struct {
 	*Schema
 	fingerprint          uint64 // identifies the schema in the file
-	cumulative, inBlocks uint32 // sets of columns
+	cumulative, inBlocks uint32 // bitmasks of the cumulative columns and of those kept in five-minute blocks
 	totals               *table // nil unless Schema.Totals
 
 	last    Minute
@@ -30,25 +31,25 @@ type table struct {
 	// forgottenThrough is the last minute with data of a series that is no longer tracked.
 	forgottenThrough Minute
 
-	// These are not saved.
-	pins      map[string]uint32 // the pinned columns by key
+	// The following fields are not saved to the file.
+	pins      map[string]uint32 // bitmask of pinned columns, by series key
 	baselines baselines
 }
 
-// minuteInfo is what holds for all series in a minute. Its zero value is a minute without a sample.
+// minuteInfo holds the properties of a minute that all series share. The zero value means that there was no sample.
 type minuteInfo struct {
 	at      clustertime.Time
-	span    time.Duration // what the cumulative columns cover; 0 if they had no baseline
-	known   uint32        // set of columns
+	span    time.Duration // interval that the cumulative columns cover; 0 if they had no baseline
+	known   uint32        // bitmask of the columns whose values are known
 	sampled bool
 	late    bool
 }
 
-// update is what a sample changes in a table. Applying it is deterministic, so the file stores updates.
+// update is the change that one sample makes to a table. Applying it is deterministic, so the file stores updates.
 type update struct {
 	minute  Minute
 	info    minuteInfo
-	changes []change // for the series that are active, or whose attributes changed
+	changes []change // one for each series that was active or whose attributes changed
 }
 
 type change struct {
@@ -58,7 +59,7 @@ type change struct {
 	busy         uint64
 	values       packed
 
-	// These are not saved.
+	// The following fields are not saved to the file.
 	incarnation uint64
 	baseline    packed
 }
@@ -92,7 +93,7 @@ func search(sorted []*series, key string) (int, bool) {
 	return slices.BinarySearchFunc(sorted, key, func(s *series, key string) int { return strings.Compare(s.key, key) })
 }
 
-// find returns nil for a series that is not tracked.
+// find returns the series with the given key, or nil if it is not tracked.
 func (t *table) find(key string) *series {
 	if i, found := search(t.series, key); found {
 		return t.series[i]
@@ -137,7 +138,7 @@ func (s *series) change(c change, m Minute) {
 		s.since = m
 	default:
 		s.history.absent.addRange(s.through+1, m-1)
-		s.lastActive = m // without its history, the gap would read as zeros
+		s.lastActive = m // if the history is dropped later, the gap must read as unknown, not as zeros
 	}
 	s.exists, s.omit, s.pinned, s.incarnation, s.baseline = c.exists, c.omit, c.pinned, c.incarnation, c.baseline
 	if c.active() {
@@ -180,7 +181,7 @@ func (t *table) bytesOf(columns uint32) int {
 	return bytes
 }
 
-// record writes the last minute into the columns that are kept, and releases the others.
+// record adds the last minute's values to the series' kept columns, and frees the columns that are no longer kept.
 func (t *table) record(s *series, info minuteInfo) {
 	m := t.last
 	if s.exists {

@@ -9,7 +9,7 @@ import (
 // keptTotals is the number of totals with a history: the busiest accounts, and the whole cluster.
 const keptTotals = 100
 
-// totalsSchema has the layout of a schema, but no metrics and no dimensions.
+// totalsSchema returns the schema for per-account totals: the same columns, without metric names or dimensions.
 func totalsSchema(of *Schema) *Schema {
 	totals := &Schema{Name: of.Name + " by account", Keep: keptTotals}
 	for _, c := range of.Columns {
@@ -46,8 +46,8 @@ func (sums totals) add(schema *Schema, account string, values *row, busy uint64)
 	}
 }
 
-// totalsOf derives the update of the totals. It adds up increments, so deleting a series decreases no counter.
-// A total never counts as existing, so it is tracked only while it has a history.
+// totalsOf derives the update of the totals table from u. It sums increments, so deleting a series never decreases a
+// counter. A total is never marked as existing, so it is tracked only while it has a history.
 func totalsOf(schema *Schema, u *update) *update {
 	sums := totals{}
 	for _, c := range u.changes {

@@ -2,13 +2,12 @@ package raftguard
 
 import "github.com/hashicorp/raft"
 
-// skipSnapshotted returns the request without the part that this node's snapshot covers.
+// skipSnapshotted returns the request without the entries that this node's snapshot covers.
 //
-// Raft v1.8.0 looks for the previous entry in the log only, unless that is its very last entry. So
-// it rejects a request that begins at or before the snapshot, as the repetition of one whose
-// response was lost may, and the leader falls back to sending snapshots for ever. A snapshot holds
-// committed entries, which every current leader has: the consistency check can be left out, and raft
-// leaves it out for a previous index of 0.
+// Raft v1.8.0 looks up the previous entry only in the log, unless it is the node's very last entry. It therefore
+// rejects a request that starts at or before the snapshot, such as a retry after a lost response, and the leader then
+// resends snapshots forever. A snapshot holds only committed entries, which every current leader has, so the
+// consistency check can be skipped. Setting the previous index to 0 makes Raft skip it.
 func (g *Guard) skipSnapshotted(request *raft.AppendEntriesRequest) *raft.AppendEntriesRequest {
 	previous := request.PrevLogEntry
 	if last, err := g.Log.LastIndex(); err != nil || previous > 0 && previous == last {
@@ -28,11 +27,11 @@ func (g *Guard) skipSnapshotted(request *raft.AppendEntriesRequest) *raft.Append
 	}
 	rest := *request
 	rest.PrevLogEntry, rest.PrevLogTerm, rest.Entries = 0, 0, request.Entries[covered:]
-	rest.LeaderCommitIndex = min(request.LeaderCommitIndex, lastIndexOf(request)) // older releases do not limit it
+	rest.LeaderCommitIndex = min(request.LeaderCommitIndex, lastIndexOf(request)) // older releases do not cap the commit index
 	return &rest
 }
 
-// lastIndexOf is the index up to which a follower's log matches the leader's after the request.
+// lastIndexOf returns the index up to which a follower's log matches the leader's after the request.
 func lastIndexOf(request *raft.AppendEntriesRequest) uint64 {
 	return request.PrevLogEntry + uint64(len(request.Entries))
 }

@@ -8,10 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Outstanding counts what raft was asked and has not answered. Raft v1.8.0 that is
-// shut down drops what it has queued for the machine and never answers it, and who
-// waits for that would wait for ever. So nobody asks a raft that is about to end,
-// and it ends when it has answered all.
+// Outstanding tracks unresolved Raft futures. On shutdown, Raft v1.8.0 drops the entries queued for the state machine
+// without resolving their futures, so callers would block forever. The node therefore stops submitting requests, and
+// waits for the outstanding ones, before it shuts Raft down.
 type Outstanding struct {
 	// Elapsed is a monotonic clock.
 	Elapsed func() time.Duration
@@ -19,10 +18,10 @@ type Outstanding struct {
 	mu     sync.Mutex
 	ending bool
 	asked  sync.WaitGroup
-	since  []time.Duration // when each was asked, oldest first
+	since  []time.Duration // start times of the outstanding requests, oldest first
 }
 
-// Ask reports whether raft may be asked; then Track has to follow, with the time returned.
+// Ask registers a new Raft request, or returns false after End. On success, the caller must pass began to Track.
 func (o *Outstanding) Ask() (began time.Duration, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -43,7 +42,7 @@ func (o *Outstanding) responded(began time.Duration) {
 	o.asked.Done()
 }
 
-// LongestWait is for how long the oldest request has been unanswered.
+// LongestWait returns the age of the oldest outstanding request, or 0 if there is none.
 func (o *Outstanding) LongestWait() time.Duration {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -53,9 +52,8 @@ func (o *Outstanding) LongestWait() time.Duration {
 	return o.Elapsed() - o.since[0]
 }
 
-// End refuses what is asked from now on, and waits for the answers to the rest.
-// Raft gives them in the time of an election at most, since a leader that reaches
-// nobody steps down.
+// End rejects new requests and waits for the outstanding ones. That takes at most an election timeout, because a leader
+// that cannot reach a quorum steps down.
 func (o *Outstanding) End() {
 	o.mu.Lock()
 	o.ending = true
@@ -63,14 +61,14 @@ func (o *Outstanding) End() {
 	o.asked.Wait()
 }
 
-// Begin is for a raft that was opened anew.
+// Begin accepts requests again after End, once Raft has been restarted.
 func (o *Outstanding) Begin() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.ending = false
 }
 
-// Await asks raft, and waits for the answer.
+// Await calls ask and waits for the returned future. After End, it returns raft.ErrRaftShutdown instead.
 func (o *Outstanding) Await(ask func() raft.Future) error {
 	began, ok := o.Ask()
 	if !ok {
@@ -80,12 +78,12 @@ func (o *Outstanding) Await(ask func() raft.Future) error {
 	return ask().Error()
 }
 
-// Track wraps the future of an entry for which Ask returned began. Its Error must be called exactly once.
+// Track wraps the future of a request registered by Ask. The caller must call the result's Error method exactly once.
 func (o *Outstanding) Track(future raft.ApplyFuture, began time.Duration) raft.ApplyFuture {
 	return &entryFuture{future, o, began}
 }
 
-// entryFuture is the answer to an entry, of which Error is called once.
+// entryFuture is an ApplyFuture whose Error method, which must be called once, marks the request as resolved.
 type entryFuture struct {
 	raft.ApplyFuture
 	outstanding *Outstanding

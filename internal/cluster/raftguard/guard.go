@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Guard is the transport that raft is given. It inspects requests in both directions, to keep
-// raft v1.8.0 away from the faults that are listed in DESIGN.md.
+// Guard is the transport passed to Raft. It inspects incoming and outgoing requests to work around the faults of
+// hashicorp/raft v1.8.0 that DESIGN.md lists.
 type Guard struct {
 	Transport
 	Config
@@ -18,59 +18,57 @@ type Guard struct {
 	stopped sync.Once
 	ended   chan struct{}
 
-	heartbeats sync.Map // see heartbeatsOf
+	heartbeats sync.Map // raft.ServerID → *atomic.Uint64: number of heartbeats that the follower has responded to
 }
 
-// Transport is what a guard can be put around. Without WithPreVote raft
-// would hold elections without asking first.
+// Transport is a transport that a Guard can wrap. Without WithPreVote, Raft would skip the pre-vote phase.
 type Transport interface {
 	raft.Transport
 	raft.WithPreVote
 	raft.WithClose
 }
 
-// Config is what a guard needs of its node.
+// Config holds a Guard's dependencies on its node.
 type Config struct {
 	Log       raft.LogStore
 	Snapshots raft.SnapshotStore
-	// Applied is the index of the newest entry that the machine has.
+	// Applied returns the index of the last entry applied to the state machine.
 	Applied func() uint64
-	// Term is the stored term. Raft stores a term before it acts in it.
+	// Term returns the persisted term. Raft persists a term before it acts in that term.
 	Term func() uint64
-	// Leads reports whether raft runs and is the leader.
+	// Leads reports whether Raft is running and this node is the leader.
 	Leads func() bool
-	// StaleLeader reports whether raft is a candidate and yet has a leader recorded.
+	// StaleLeader reports whether Raft is a candidate but still has a leader recorded.
 	StaleLeader func() bool
-	// Servers is raft's latest configuration.
+	// Servers returns Raft's latest configuration.
 	Servers func() []raft.Server
-	// Durable lowers an index to what is durable here.
+	// Durable caps an index at the last index that is durable on this node.
 	Durable func(index uint64) uint64
-	// Vet returns an error if raft must not have a request at all. The sender gets that error.
+	// Vet returns an error for a request that must not reach Raft. The error is returned to the sender.
 	Vet func(*raft.RPC) error
 	// Snapshotting is a semaphore of capacity 1, held while a snapshot is taken or installed.
 	Snapshotting chan struct{}
 	// Resends limits how often a follower is sent a snapshot.
 	Resends *SnapshotBackoff
-	// Reopen ends raft, calls repair and starts raft on the same stores, with
-	// another guard. If that fails, the node must exit.
+	// Reopen shuts Raft down, calls repair, and restarts Raft on the same stores with a new Guard. If that fails, the
+	// node must exit.
 	Reopen func(repair func() error)
 	// BreakLinks closes the connections to a node.
 	BreakLinks func(raft.ServerAddress)
-	// Installed hears how the installation of a snapshot ended; nil: well.
+	// Installed is called with the result of each snapshot installation: nil on success.
 	Installed func(error)
 	Logger    *slog.Logger
 }
 
-// New puts a guard around a transport, which it closes in the end. Raft calls
-// Close.
+// New wraps inner in a Guard. Raft closes the Guard, which then closes inner.
 func New(inner Transport, c Config) *Guard {
 	g := &Guard{Transport: inner, Config: c, out: make(chan raft.RPC), stop: make(chan struct{}), ended: make(chan struct{})}
 	go g.run()
 	return g
 }
 
-// WrapNetwork adds the guards that must see requests as they go on the wire. The transport must be
-// configured with MaxRPCsInFlight, and the result is meant for New.
+// WrapNetwork adds the guards that must see requests exactly as they are sent. The transport must be configured with
+// MaxRPCsInFlight. Pass the result to New.
 func WrapNetwork(network *raft.NetworkTransport) Transport {
 	return &quietTransport{Transport: abortingTransport{network}}
 }
@@ -116,7 +114,7 @@ func (g *Guard) receive(rpc raft.RPC) {
 	g.pass(rpc)
 }
 
-// vetted reports whether raft may have a request, and refuses it otherwise.
+// vetted reports whether Vet accepts the request. If not, it responds to the sender with the error.
 func (g *Guard) vetted(rpc *raft.RPC) bool {
 	err := g.Vet(rpc)
 	if err != nil {
@@ -125,7 +123,7 @@ func (g *Guard) vetted(rpc *raft.RPC) bool {
 	return err == nil
 }
 
-// pass hands rpc to raft; false if the guard was closed.
+// pass hands rpc to Raft. It returns false if the guard was closed first.
 func (g *Guard) pass(rpc raft.RPC) bool {
 	select {
 	case g.out <- rpc:
@@ -135,14 +133,14 @@ func (g *Guard) pass(rpc raft.RPC) bool {
 	}
 }
 
-// SetHeartbeatHandler implements raft.Transport, and discards raft's handler. That handler runs
-// beside raft's main goroutine and writes term, state and leader without a lock: it can lower the
-// term, or raise that of a leader which then goes on storing commands.
+// SetHeartbeatHandler implements raft.Transport, but discards Raft's handler. That handler runs concurrently with
+// Raft's main goroutine and writes the term, state and leader without a lock. It can lower the term, or raise the term
+// of a leader that then keeps storing commands.
 func (g *Guard) SetHeartbeatHandler(func(raft.RPC)) { g.Transport.SetHeartbeatHandler(g.heartbeat) }
 
-// heartbeat passes a heartbeat to raft's main goroutine. If that is busy, as with an fsync, a
-// heartbeat of the current term is acknowledged here, so that the leader does not step down over a
-// slow disk. That changes nothing on this node, and the leader learns only that it was reached.
+// heartbeat passes a heartbeat to Raft's main goroutine. If that goroutine is busy, for example with an fsync, the
+// guard itself acknowledges a heartbeat of the current term, so that a slow disk does not make the leader step down.
+// This changes no state on this node, and the leader learns only that the node is reachable.
 func (g *Guard) heartbeat(rpc raft.RPC) {
 	select {
 	case g.out <- rpc:

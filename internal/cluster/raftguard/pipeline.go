@@ -6,7 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// MaxRPCsInFlight is how many requests a pipeline has in flight. abortingPipeline relies on the number.
+// MaxRPCsInFlight is the maximum number of in-flight requests per pipeline. abortingPipeline depends on this value.
 const MaxRPCsInFlight = 2
 
 var errPipelineAborted = errors.New("the follower rejected an earlier request")
@@ -23,13 +23,13 @@ func (t abortingTransport) AppendEntriesPipeline(id raft.ServerID, target raft.S
 	return &abortingPipeline{AppendPipeline: p}, nil
 }
 
-// abortingPipeline refuses requests once one was rejected. Raft v1.8.0 stops reading responses at
-// the first rejection, but may send more requests. The second of them would block for ever, and with
-// it replication to that follower, and raft's shutdown. One goroutine sends on it.
+// abortingPipeline fails all requests after the follower has rejected one. Raft v1.8.0 stops reading responses at the
+// first rejection, but may keep sending. The second such send would block forever, and so would replication to that
+// follower and Raft's shutdown. Only one goroutine sends on the pipeline.
 type abortingPipeline struct {
 	raft.AppendPipeline
-	// The last two requests. A send returns only after raft has taken the response to the request
-	// before, so that of answered is complete.
+	// The futures of the last two requests. A send returns only after Raft has consumed the previous request's
+	// response, so responded is always complete.
 	responded, inFlight raft.AppendFuture
 }
 

@@ -7,19 +7,19 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// maxRepeatsLeftOut is how many repeats in a row are not sent, which is about a second of
-// them. The next one finds out whether the connection still works.
+// maxRepeatsLeftOut is how many consecutive repeats of the commit index are suppressed, about one second's worth. The
+// next repeat is sent, to check that the connection still works.
 const maxRepeatsLeftOut = 12
 
-// quietTransport leaves out requests that tell a follower nothing. Beside its heartbeats, an
-// idle raft repeats the commit index every 50 to 100 ms, on another connection. A repeat is
-// left out if the follower has answered a heartbeat since the request before: when heartbeats
-// are held up, as by lost packets, repeats keep the follower from calling an election.
+// quietTransport suppresses redundant AppendEntries requests. In addition to heartbeats, an idle leader repeats the
+// commit index every 50 to 100 ms on a separate connection. A repeat is suppressed only if the follower has
+// acknowledged a heartbeat since the previous request: when heartbeats are delayed, for example by packet loss, the
+// repeats keep the follower from starting an election.
 //
-// It must see requests as they go on the wire, so wrappers that change them go around it.
+// It must see requests exactly as they are sent, so wrappers that modify requests must be outside it.
 type quietTransport struct {
 	Transport
-	responded sync.Map // raft.ServerID to *atomic.Bool: since the pipeline last looked
+	responded sync.Map // raft.ServerID → *atomic.Bool: a heartbeat succeeded since the pipeline's last request
 }
 
 func (t *quietTransport) respondedFlag(id raft.ServerID) *atomic.Bool {
@@ -27,12 +27,12 @@ func (t *quietTransport) respondedFlag(id raft.ServerID) *atomic.Bool {
 	return flag.(*atomic.Bool)
 }
 
-// AppendEntries implements raft.Transport. Beside a pipeline it carries only heartbeats.
+// AppendEntries implements raft.Transport. While a pipeline is open, only heartbeats use this method.
 func (t *quietTransport) AppendEntries(
 	id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
 ) error {
 	err := t.Transport.AppendEntries(id, target, args, resp)
-	// Raft ignores the newer term in the refusal of a heartbeat, and learns of it by a repeat.
+	// Raft ignores a newer term in a rejected heartbeat, so repeats must resume after a rejection to reveal the term.
 	t.respondedFlag(id).Store(err == nil && resp.Success)
 	return err
 }
@@ -50,12 +50,12 @@ func (t *quietTransport) AppendEntriesPipeline(id raft.ServerID, target raft.Ser
 type quietPipeline struct {
 	raft.AppendPipeline
 	responded *atomic.Bool
-	last      raft.AppendFuture // of the last request sent; nil if that had entries
-	leftOut   int               // since then
+	last      raft.AppendFuture // future of the last request sent; nil if that request had entries
+	leftOut   int               // repeats suppressed since the last request sent
 }
 
-// AppendEntries implements raft.AppendPipeline. The future of a repeat that is left out is
-// that of the original. No answer is made up, so raft's lease counts real ones only.
+// AppendEntries implements raft.AppendPipeline. For a suppressed repeat, it returns the original request's future. It
+// never fabricates a response, so Raft's leader lease counts only real ones.
 func (p *quietPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	if p.responded.Swap(false) && p.isRepeat(args) && p.leftOut < maxRepeatsLeftOut {
 		p.leftOut++

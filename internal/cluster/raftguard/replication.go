@@ -19,9 +19,9 @@ var (
 
 // AppendEntries implements raft.Transport.
 //
-// Raft v1.8.0 doubles its pause with each failed request, up to 10 s, and does not cut it short when
-// the follower recovers. So a failed request is repeated here without its entries until it has a
-// response. Raft takes that for the response to an empty request, and sends the entries again.
+// Raft v1.8.0 doubles its backoff with each failed request, up to 10 s, and keeps waiting even after the follower
+// recovers. This method therefore retries a failed request, without its entries, until it gets a response. Raft treats
+// that as the response to an empty request, and sends the entries again.
 func (g *Guard) AppendEntries(
 	id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
 ) error {
@@ -65,7 +65,7 @@ func (g *Guard) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddres
 	return pipeline{p, g, id}, nil
 }
 
-// pipeline is a raft.AppendPipeline whose requests are prepared as the guard's own are.
+// pipeline is a raft.AppendPipeline that passes each request through Guard.prepare.
 type pipeline struct {
 	raft.AppendPipeline
 	guard *Guard
@@ -84,8 +84,8 @@ func (p pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.Appe
 func (g *Guard) InstallSnapshot(
 	id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
-	// After an error raft would open and verify the snapshot again at once, so the pause is spent
-	// here. It polls, since raft closes the guard only after this has returned.
+	// Wait out the backoff here, because after an error Raft would reopen and verify the snapshot at once. The loop
+	// polls, because Raft closes the guard only after this method returns.
 	for ; g.Resends.isPaused(id, args.Term); time.Sleep(resendPoll) {
 		if !g.Leads() {
 			return ErrDeposed
@@ -99,14 +99,14 @@ func (g *Guard) InstallSnapshot(
 	})
 	if err != nil {
 		if snapshot, ok := data.(io.Closer); ok {
-			_ = snapshot.Close() // or it would keep its files on disk during the outage; raft closes it again
+			_ = snapshot.Close() // free its files during the outage; Raft closes it again later
 		}
 		g.awaitFollower(id, target, args.Term)
 	}
 	return err
 }
 
-// prepare limits an outgoing request, or refuses to send it.
+// prepare caps the size and commit index of an outgoing request. It returns an error if the request must not be sent.
 func (g *Guard) prepare(to raft.ServerID, args *raft.AppendEntriesRequest) error {
 	if err := g.checkTerm(args.Term); err != nil {
 		return err
@@ -122,9 +122,9 @@ func (g *Guard) prepare(to raft.ServerID, args *raft.AppendEntriesRequest) error
 	return nil
 }
 
-// checkTerm refuses a request of an earlier term than this node's. Raft's replication goroutines
-// outlive their term by up to ten seconds, and go on reading a log that the next leader rewrites.
-// Their requests could mix both logs, or carry entries of a later term than their own.
+// checkTerm returns ErrDeposed if term is older than this node's term. Raft's replication goroutines outlive their term
+// by up to ten seconds, and keep reading a log that the next leader rewrites. Their requests could mix entries of both
+// logs, or carry entries of a later term than the request's.
 func (g *Guard) checkTerm(term uint64) error {
 	if term < g.Term() {
 		return ErrDeposed
@@ -132,9 +132,9 @@ func (g *Guard) checkTerm(term uint64) error {
 	return nil
 }
 
-// removesUncommitted reports whether a request has an uncommitted configuration without the
-// recipient. Raft v1.8.0 does not campaign after it has stored one, yet denies its vote to shorter
-// logs. If the leader then failed, the others might need that vote for ever.
+// removesUncommitted reports whether a request carries an uncommitted configuration that removes the recipient. After
+// storing such an entry, Raft v1.8.0 no longer campaigns, but still denies its vote to candidates with shorter logs. If
+// the leader then failed, the remaining members might never elect a new one.
 func removesUncommitted(args *raft.AppendEntriesRequest, to raft.ServerID) bool {
 	return slices.ContainsFunc(args.Entries, func(e *raft.Log) bool {
 		return e.Type == raft.LogConfiguration && e.Index > args.LeaderCommitIndex &&
@@ -142,16 +142,16 @@ func removesUncommitted(args *raft.AppendEntriesRequest, to raft.ServerID) bool 
 	})
 }
 
-// limitCommit lowers the commit index of a request to what is durable here, and to the end of the
-// request. Raft v1.8.0 has a follower apply its own log up to that index, although behind the
-// request it may hold other entries, such as those that a leader replicated and then lost.
+// limitCommit caps a request's commit index at this node's durable index and at the request's last entry. A Raft v1.8.0
+// follower applies its own log up to the commit index, although beyond the request that log may hold different entries,
+// such as entries that a leader replicated and then lost.
 func (g *Guard) limitCommit(args *raft.AppendEntriesRequest) {
 	args.LeaderCommitIndex = min(g.Durable(args.LeaderCommitIndex), lastIndexOf(args))
 }
 
-// precedesFirstCommit reports whether a request has an uncommitted entry up to the first one of its
-// term. A non-voter must not store one: it does not campaign, yet denies its vote to older logs, and
-// a voter that holds its uncommitted promotion from an earlier term might need that vote for ever.
+// precedesFirstCommit reports whether a request carries an uncommitted entry at or before the first entry of the
+// leader's term. A non-voter must not store such an entry: it does not campaign, but denies its vote to older logs, and
+// a voter that has stored the non-voter's uncommitted promotion from an earlier term might wait for that vote forever.
 // Once the term has a committed entry, a majority of the voters is ahead of that voter.
 func precedesFirstCommit(args *raft.AppendEntriesRequest) bool {
 	previousTerm := args.PrevLogTerm
@@ -168,15 +168,12 @@ func (g *Guard) isVoter(id raft.ServerID) bool {
 	return slices.ContainsFunc(g.Servers(), func(s raft.Server) bool { return s.ID == id && s.Suffrage == raft.Voter })
 }
 
-// maxAppendBytes is about how many bytes of entries one request to a follower has. Raft
-// counts entries only (MaxAppendEntries, of up to a MiB each) and gives every request
-// raftIOTimeout: over a link that does not carry the largest in that time, a follower
-// that is behind would be sent the same entries for ever.
+// maxAppendBytes is the approximate limit on entry data per AppendEntries request. Raft limits only the entry count
+// (MaxAppendEntries, up to 1 MiB each), and every request has the same raftIOTimeout. On a link too slow for the
+// largest request, a lagging follower would be sent the same entries forever.
 const maxAppendBytes = 4 << 20
 
-// shorten leaves the first entries of a request, one at least, and takes away what makes
-// it larger than maxAppendBytes. Raft goes on behind the last entry that the request
-// still has.
+// shorten truncates a request to maxAppendBytes, keeping at least one entry. Raft resumes after the last entry kept.
 func shorten(args *raft.AppendEntriesRequest) {
 	size := 0
 	for i, e := range args.Entries {

@@ -9,9 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// SnapshotStall is how long the sender of a snapshot may send nothing. Raft reads
-// a snapshot in the goroutine that also votes and appends, without a deadline: a
-// sender that is paused would take this node out of the cluster.
+// SnapshotStall is how long a snapshot transfer may go without data. Raft reads a snapshot without a deadline, in the
+// goroutine that also votes and appends, so a paused sender would otherwise block this node indefinitely.
 const SnapshotStall = 5 * time.Second
 
 var (
@@ -19,17 +18,17 @@ var (
 	errSnapshotting   = errors.New("the follower is taking its own snapshot")
 )
 
-// install decides about a snapshot. Raft v1.8.0 installs whatever comes: a snapshot older than the
-// state, which would go back, and one over a log that goes on behind it in another way, after which
-// raft refuses every entry (hashicorp/raft issue 697).
+// install handles an InstallSnapshot request. Raft v1.8.0 installs any snapshot: one that is older than the state,
+// which rolls the state back, and one that conflicts with a longer local log, after which Raft rejects every entry
+// (hashicorp/raft issue 697).
 //
-// For a snapshot of index S and term T:
+// For a snapshot with index S and term T:
 //
-//   - S is applied here, or the log has S with the term T: it is answered as if
-//     installed, for what it holds is here already.
-//   - The log reaches S, with another term: the log from S on is dropped and raft
-//     opened anew. The leader sends the snapshot again, and raft takes it.
-//   - Else it goes to raft.
+//   - If S is already applied, or the log has S with term T, the node already has the snapshot's contents. The request
+//     is acknowledged without installing it.
+//   - If the log has S with another term, the log is truncated from S and Raft is restarted. The leader then resends
+//     the snapshot, and Raft installs it.
+//   - Otherwise the request is passed to Raft.
 func (g *Guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
 	term, ok := g.fence(request)
 	if !ok {
@@ -46,7 +45,7 @@ func (g *Guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
 	}
 	refuse := func(err error) {
 		rpc.Respond(&raft.InstallSnapshotResponse{Term: term}, err)
-		g.BreakLinks(leader) // it would go on sending
+		g.BreakLinks(leader) // otherwise the leader would keep sending the snapshot
 	}
 	switch verdict, err := g.judge(request.LastLogIndex, request.LastLogTerm); {
 	case err != nil:
@@ -64,9 +63,9 @@ func (g *Guard) install(rpc raft.RPC, request *raft.InstallSnapshotRequest) {
 	}
 }
 
-// fence gives raft a heartbeat of the snapshot's sender, and returns raft's term after it; false if
-// the guard was closed. Raft has then finished all earlier requests and stepped down. So the log
-// stays as it is until raft gets the snapshot, unless a later term begins, in which raft ignores it.
+// fence passes Raft a heartbeat on behalf of the snapshot's sender, and returns Raft's resulting term, or false if the
+// guard was closed. Raft has then finished all earlier requests and stepped down, so the log cannot change before Raft
+// gets the snapshot. The exception is a later term, in which Raft ignores the snapshot.
 func (g *Guard) fence(request *raft.InstallSnapshotRequest) (term uint64, ok bool) {
 	heartbeat := &raft.AppendEntriesRequest{RPCHeader: request.RPCHeader, Term: request.Term}
 	response, ok := g.call(raft.RPC{Command: heartbeat})
@@ -76,7 +75,7 @@ func (g *Guard) fence(request *raft.InstallSnapshotRequest) (term uint64, ok boo
 	return term, ok
 }
 
-// call passes a request to raft and waits for the response; false if the guard was closed.
+// call passes a request to Raft and waits for the response. It returns false if the guard was closed.
 func (g *Guard) call(rpc raft.RPC) (raft.RPCResponse, bool) {
 	responses := make(chan raft.RPCResponse, 1)
 	rpc.RespChan = responses
@@ -91,8 +90,8 @@ func (g *Guard) call(rpc raft.RPC) (raft.RPCResponse, bool) {
 	}
 }
 
-// passSnapshot has raft install a snapshot, but not while it takes one: raft would record whichever
-// finishes last as its newest.
+// passSnapshot lets Raft install a snapshot, unless Raft is taking its own. If both ran at once, Raft would record
+// whichever finished last as the newest.
 func (g *Guard) passSnapshot(rpc raft.RPC) error {
 	select {
 	case g.Snapshotting <- struct{}{}:
@@ -115,9 +114,9 @@ const (
 	snapshotConflicts
 )
 
-// judge compares a snapshot with what is here.
+// judge classifies an incoming snapshot as new, already known, or in conflict with the local log.
 func (g *Guard) judge(index, term uint64) (snapshotVerdict, error) {
-	newest, _ := NewestSnapshot(g.Snapshots) // a damaged one counts as none: the leader's may be the only way to replace it
+	newest, _ := NewestSnapshot(g.Snapshots) // ignore a damaged snapshot: the leader's may be the only replacement
 	if index <= max(g.Applied(), newest.Index) {
 		return snapshotKnown, nil
 	}
@@ -130,7 +129,7 @@ func (g *Guard) judge(index, term uint64) (snapshotVerdict, error) {
 	return snapshotConflicts, nil
 }
 
-// NewestSnapshot describes the newest one; the zero value if there is none.
+// NewestSnapshot returns the metadata of the newest snapshot, or the zero value if there is none.
 func NewestSnapshot(snapshots raft.SnapshotStore) (raft.SnapshotMeta, error) {
 	list, err := snapshots.List()
 	if err != nil {
@@ -154,15 +153,15 @@ func termOf(log raft.LogStore, index uint64) (term uint64, found bool, err error
 	return e.Term, true, nil
 }
 
-// discardSnapshot reads a snapshot to its end, since the leader looks at the response only then.
+// discardSnapshot drains the snapshot and then responds. The leader reads the response only after sending all data.
 func discardSnapshot(rpc raft.RPC, term uint64, success bool) {
 	_, err := io.Copy(io.Discard, rpc.Reader)
 	rpc.Respond(&raft.InstallSnapshotResponse{Term: term, Success: success && err == nil}, err)
 }
 
-// restartWithoutConflict restarts raft without the entries that conflict with a snapshot. It
-// compares again while raft is stopped: an entry that differs from a committed one is not committed,
-// nor is any after it, however late this runs.
+// restartWithoutConflict restarts Raft without the log entries that conflict with a snapshot. It repeats the comparison
+// while Raft is stopped, which makes a delayed call safe: an entry that differs from a committed entry is not
+// committed, and neither is any entry after it.
 func (g *Guard) restartWithoutConflict(index, term uint64) {
 	g.Reopen(func() error {
 		own, found, err := termOf(g.Log, index)
@@ -173,7 +172,7 @@ func (g *Guard) restartWithoutConflict(index, term uint64) {
 	})
 }
 
-// cutLog drops the entries from an index on.
+// cutLog deletes the log entries at index from and later.
 func cutLog(log raft.LogStore, from uint64) error {
 	last, err := log.LastIndex()
 	if err == nil && last >= from {
@@ -185,8 +184,8 @@ func cutLog(log raft.LogStore, from uint64) error {
 	return nil
 }
 
-// RepairLog finishes what a crash cut off: a snapshot was installed, and the log
-// that conflicts with it not yet dropped. It must run before raft is opened.
+// RepairLog deletes a log that conflicts with the newest snapshot, as left by a crash between installing the snapshot
+// and dropping the old log. It must run before Raft is started.
 func RepairLog(log raft.LogStore, snapshots raft.SnapshotStore) error {
 	newest, err := NewestSnapshot(snapshots)
 	if err != nil || newest.Index == 0 {
@@ -202,7 +201,7 @@ func RepairLog(log raft.LogStore, snapshots raft.SnapshotStore) error {
 	return cutLog(log, first)
 }
 
-// stallReader calls stalled when a Read takes too long, which should make it fail.
+// stallReader calls a callback when a Read blocks for SnapshotStall. The callback should make the Read fail.
 type stallReader struct {
 	io.Reader
 	timer *time.Timer

@@ -17,8 +17,8 @@ const (
 	resendPoll     = 50 * time.Millisecond
 )
 
-// SnapshotBackoff slows down and reports snapshots that do not help a follower. Raft v1.8.0 backs
-// off only after a failed one. It is safe for concurrent use.
+// SnapshotBackoff delays and logs repeated snapshots to a follower that does not catch up. Raft v1.8.0 backs off only
+// after a failed transfer. It is safe for concurrent use.
 type SnapshotBackoff struct {
 	elapsed func() time.Duration
 	nameOf  func(raft.ServerID) string
@@ -33,10 +33,10 @@ type snapshotsSent struct {
 	term  uint64
 	count int
 	pause time.Duration
-	until time.Duration // by elapsed
+	until time.Duration // end of the pause, on the SnapshotBackoff.elapsed clock
 }
 
-// NewSnapshotBackoff returns a backoff for all guards of one node. nameOf names a follower in the log.
+// NewSnapshotBackoff returns a backoff to be shared by a node's guards. nameOf gives a follower's name for logging.
 func NewSnapshotBackoff(elapsed func() time.Duration, nameOf func(raft.ServerID) string, log *slog.Logger) *SnapshotBackoff {
 	return &SnapshotBackoff{elapsed: elapsed, nameOf: nameOf, log: log, sent: map[raft.ServerID]snapshotsSent{}}
 }
@@ -49,7 +49,7 @@ func (b *SnapshotBackoff) isPaused(to raft.ServerID, term uint64) bool {
 	return b.elapsed() < b.get(to, term).until
 }
 
-// send calls transfer and counts it, unless it reads no data: then the follower is down.
+// send calls transfer and counts the snapshot as sent, unless transfer read no data, which means the follower is down.
 func (b *SnapshotBackoff) send(to raft.ServerID, args *raft.InstallSnapshotRequest, data io.Reader, transfer func(io.Reader) error) error {
 	s := b.get(to, args.Term)
 	reader := &noticingReader{Reader: data}
@@ -61,7 +61,7 @@ func (b *SnapshotBackoff) send(to raft.ServerID, args *raft.InstallSnapshotReque
 		s.pause = min(max(2*s.pause, minResendPause), maxResendPause)
 		s.until = b.elapsed() + s.pause
 	}
-	if s.count > 2 { // a second one is normal after a conflict in the follower's log
+	if s.count > 2 { // a second snapshot is normal after a conflict in the follower's log
 		b.log.Warn("member is sent snapshots repeatedly and does not catch up",
 			"member", b.nameOf(to), "snapshots", s.count, "index", args.LastLogIndex, "bytes", args.Size, "pause", s.pause, "err", err)
 	}
@@ -80,14 +80,14 @@ func (b *SnapshotBackoff) get(to raft.ServerID, term uint64) snapshotsSent {
 	return snapshotsSent{term: term}
 }
 
-// reset notes that a follower has accepted a request to append.
+// reset clears a follower's backoff after the follower has accepted an AppendEntries request.
 func (b *SnapshotBackoff) reset(to raft.ServerID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	delete(b.sent, to)
 }
 
-// endPause notes that a follower is unreachable. It is sent a snapshot as soon as it is back.
+// endPause cancels the pause for an unreachable follower, so that it gets a snapshot as soon as it returns.
 func (b *SnapshotBackoff) endPause(to raft.ServerID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// heartbeatsOf counts the heartbeats that a follower has responded to.
+// heartbeatsOf returns the counter of the heartbeats that a follower has responded to.
 func (g *Guard) heartbeatsOf(id raft.ServerID) *atomic.Uint64 {
 	count, ok := g.heartbeats.Load(id)
 	if !ok {
@@ -17,11 +17,11 @@ func (g *Guard) heartbeatsOf(id raft.ServerID) *atomic.Uint64 {
 	return count.(*atomic.Uint64)
 }
 
-// awaitFollower waits after a failed request until the follower responds to a heartbeat, so that an
-// outage adds at most one failure to raft's backoff. It returns false if raft has no more reason to
-// replicate to that address.
+// awaitFollower waits, after a failed request, until the follower responds to a heartbeat, so that an outage adds at
+// most one failure to Raft's backoff. It returns false if this node no longer leads in that term, or the follower at
+// that address has left the configuration.
 //
-// It polls, since raft closes the guard only after this has returned.
+// It polls, because Raft closes the guard only after this method returns.
 func (g *Guard) awaitFollower(id raft.ServerID, target raft.ServerAddress, term uint64) bool {
 	count := g.heartbeatsOf(id)
 	isFollower := func(s raft.Server) bool { return s.ID == id && s.Address == target }

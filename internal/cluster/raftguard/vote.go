@@ -2,14 +2,14 @@ package raftguard
 
 import "github.com/hashicorp/raft"
 
-// knownVoter returns the ID of a candidate if it is a voter in this node's configuration, and that
-// of any voter otherwise.
+// knownVoter returns the candidate's ID if the candidate is a voter in this node's configuration, and otherwise the ID
+// of any voter.
 //
-// Raft v1.8.0 denies its vote to candidates that are no voters in its own configuration, which may
-// be out of date: a member that missed a change could never elect the leader that would tell it.
-// The algorithm has no such rule (Ongaro's dissertation, section 4.1). Raft uses the ID for that
-// check only, and records the vote under the candidate's address. Removed members are kept from
-// disrupting the cluster by pre-vote, by the comparison of logs, and by the gate.
+// Raft v1.8.0 denies its vote to a candidate that is not a voter in the local configuration, which may be stale. A
+// member that missed a membership change could then never elect the leader that would update it. The Raft algorithm has
+// no such rule (Ongaro's dissertation, section 4.1). The library uses the ID only for that check, and records the vote
+// under the candidate's address. Pre-vote, the log comparison and the connection gate in package cluster keep removed
+// members from disrupting the cluster.
 func (g *Guard) knownVoter(candidate []byte) []byte {
 	known := candidate
 	for _, s := range g.Servers() {
@@ -24,22 +24,22 @@ func (g *Guard) knownVoter(candidate []byte) []byte {
 	return known
 }
 
-// RequestPreVote implements raft.WithPreVote, and makes a candidate forget its leader.
+// RequestPreVote implements raft.WithPreVote. It also clears a stale leader that a candidate has recorded.
 //
-// Raft v1.8.0 records a leader but stays a candidate if it gets a snapshot of its own term, or an
-// append after TimeoutNow. Only followers forget a leader, so it would deny every vote from then on,
-// even if that leader is gone. A heartbeat without a sender clears the leader. Its term is the one
-// in which this node is a candidate and can no longer win, so it never deposes a leader or raises a
-// term. If it comes late, a follower forgets a live leader until its next heartbeat, on which no lease depends.
+// Raft v1.8.0 records a leader but stays a candidate if it receives a snapshot of its own term, or an append after
+// TimeoutNow. Only followers clear the leader, so the node would deny every vote from then on, even if that leader is
+// gone. A synthetic heartbeat without a sender clears the leader. It carries the term in which this node is a candidate
+// and can no longer win, so it never deposes a leader or raises a term. If it arrives late, a follower forgets a live
+// leader until the next heartbeat; no lease depends on that.
 func (g *Guard) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	if g.StaleLeader() {
 		heartbeat := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: args.ProtocolVersion}, Term: args.Term - 1}
-		go g.call(raft.RPC{Command: heartbeat}) // raft's shutdown waits for this method before it closes the guard
+		go g.call(raft.RPC{Command: heartbeat}) // must not block: Raft's shutdown waits for this method before closing the guard
 	}
 	return g.Transport.RequestPreVote(id, target, args, resp)
 }
 
-// HasStaleLeader reports whether r is a candidate that has a leader recorded. r is nil while it is opened.
+// HasStaleLeader reports whether r is a candidate that has a leader recorded. r may be nil while Raft is starting.
 func HasStaleLeader(r *raft.Raft) bool {
 	if r == nil || r.State() != raft.Candidate {
 		return false

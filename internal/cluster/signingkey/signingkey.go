@@ -21,8 +21,8 @@ type Node interface {
 	Now() sqs.Time
 }
 
-// Ensure makes the key that SNS messages are signed with, unless there is
-// one. It does so only if c creates a topic: not every cluster has any.
+// Ensure generates and proposes the first SNS signing key if c is a CreateTopic command and no key exists yet. Clusters
+// without topics need no key.
 func (f *First) Ensure(ctx context.Context, n Node, c raftfsm.Command) error {
 	if _, ok := c.(sns.CreateTopic); !ok {
 		return nil
@@ -39,11 +39,11 @@ func (f *First) Ensure(ctx context.Context, n Node, c raftfsm.Command) error {
 	return cmp.Or(err, outcome.Err)
 }
 
-// First lets concurrent CreateTopic requests propose the same key, which is slow to generate.
+// First caches the first signing key, which is slow to generate, so that concurrent CreateTopic requests share it.
 type First struct {
 	mu    sync.Mutex
 	key   raftfsm.SigningKey
-	hosts []string // of its certificate; nil before the first key
+	hosts []string // host names in the key's certificate; nil until a key is generated
 }
 
 func (f *First) get(now sqs.Time, hosts []string) (raftfsm.SigningKey, error) {
@@ -70,8 +70,8 @@ func Rotate(ctx context.Context, n Node) (certificate string, err error) {
 	return key.CertificateName(), cmp.Or(err, outcome.Err)
 }
 
-// signingHosts are the names that a certificate is for: where it is fetched, and
-// the host of AWS, which can stand in front of a cluster.
+// signingHosts returns the host names for a signing certificate: the hosts it is fetched from, and the AWS SNS host
+// name, under which a cluster can also be served.
 func signingHosts(settings *raftfsm.Settings) []string {
 	var hosts []string
 	for _, text := range []string{settings.SNSCertURL, settings.PublicURL, settings.SNSURL} {

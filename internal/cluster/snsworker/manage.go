@@ -15,7 +15,7 @@ type Node interface {
 	View(func(raftfsm.View))
 }
 
-// RetryDeliveries makes all pending deliveries of a subscription due, and returns how many were not.
+// RetryDeliveries makes all pending deliveries of a subscription due now, and returns how many it rescheduled.
 func RetryDeliveries(ctx context.Context, n Node, key sns.SubscriptionKey) (retried int, err error) {
 	for c := (sns.RetryJobs{Subscription: key}); ; {
 		outcome, err := n.Do(ctx, c)
@@ -42,7 +42,7 @@ func ResumeAll(ctx context.Context, n Node) (resumed int, err error) {
 		if err != nil {
 			return resumed, err
 		}
-		if outcome.Err == nil { // else it has gone meanwhile
+		if outcome.Err == nil { // an error means that the subscription was deleted meanwhile
 			resumed++
 		}
 	}

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// redrivePage is how many messages of a dead-letter queue are searched for one step.
+	// redrivePage is how many messages of a dead-letter queue one redrive step scans.
 	redrivePage = 100
-	// maxRedriveBytes bounds a step like a request's batch. The first record always fits.
+	// maxRedriveBytes limits a step's records to the size of a batch request. The first record is always included.
 	maxRedriveBytes = target.MaxBodySize
 )
 
-// redrive gives a turn to the redrive of a rule's or schedule's target, if one is due, and returns
-// how long the next turn can wait.
+// redrive runs one step of the next due redrive of a rule's or schedule's target, if there is one. It returns how long
+// the caller can wait before calling again.
 func (r *replayer) redrive(ctx context.Context) time.Duration {
 	var next sns.RedrivePosition
 	var running bool
@@ -63,19 +63,19 @@ func (r *replayer) redriveStep(ctx context.Context, p sns.RedrivePosition) error
 
 // mustWait reports whether the destination has no capacity for a dead letter.
 func (r *replayer) mustWait(p sns.RedrivePosition, letter deadLetter, record []byte) (wait bool) {
-	defer func() { _ = recover() }() // the record is then proposed, and apply isolates the same panic
+	defer func() { _ = recover() }() // after a panic, propose the record anyway: apply contains the same panic safely
 	r.node.Machine.View(func(v raftfsm.View) { wait = v.RedriveWaits(p.Subscription, letter.note, record) })
 	return wait
 }
 
-// deadLetter is a dead letter of a target, and the means to read its record without the state's lock.
+// deadLetter is a target's message in a dead-letter queue. fetch reads its record without the state machine's lock.
 type deadLetter struct {
 	body  uint64
 	note  string
 	fetch raftfsm.Fetch
 }
 
-// pinDeadLetters returns the next dead letters of a redrive.
+// pinDeadLetters returns the next dead letters of a redrive, with their bodies pinned for reading.
 func (r *replayer) pinDeadLetters(p sns.RedrivePosition) (letters []deadLetter) {
 	r.node.Machine.View(func(v raftfsm.View) {
 		page, _ := v.Queues().Peek(sqs.QueueKey{Account: p.Queue.Account, Name: p.Queue.Name}, v.Now(), sqs.AnyState, p.After, redrivePage)

@@ -17,27 +17,27 @@ import (
 const (
 	// replayLook is how often an idle leader looks for replays and redrives.
 	replayLook = 100 * time.Millisecond
-	// ReplayRetry is the pause of a replay before a record that could not be read.
+	// ReplayRetry is how long a replay waits before it retries an unreadable record.
 	ReplayRetry = 10 * time.Second
-	// ReplayTimeout is how long it waits for a member that may still have that record. The
-	// subscription gets nothing meanwhile, and a later replay can bring what is skipped.
+	// ReplayTimeout is how long a replay waits for a member that may have an intact copy of an unreadable record. The
+	// subscription receives nothing meanwhile, and a later replay can deliver the skipped record.
 	ReplayTimeout = 5 * time.Minute
 )
 
-// replayer advances the replays of archives and the redrives of targets while this node leads: it
-// reads the records that apply must not wait for, and proposes a step for each in turn. Only one
-// step is on its way at a time, and it passes admission as a publish does.
+// replayer advances archive replays and target redrives on the leader. It reads their records from disk, which the
+// state machine must not wait for, and proposes one step for each in turn. Only one step is in flight at a time, and
+// steps are subject to the same admission control as publishes.
 type replayer struct {
 	node    worker.Node
 	ticks   <-chan time.Time
 	stalled map[sns.ReplayKey]replayStall
 }
 
-// replayStall is a replay that has read no record since one failed; times are by elapsed.
+// replayStall tracks a replay that is blocked on an unreadable record. Its times are on the Node.Elapsed clock.
 type replayStall struct{ since, retryAt time.Duration }
 
 func newReplayer(node worker.Node) worker.Worker {
-	// The ticker starts with the node's others, so that they wake an idle leader together.
+	// Start the ticker now, in phase with the node's other tickers, so that an idle leader wakes up less often.
 	return &replayer{node: node, ticks: time.Tick(replayLook)}
 }
 
@@ -56,7 +56,7 @@ func (r *replayer) Serve(ctx context.Context) {
 	}
 }
 
-// round gives each replay a turn, and reports whether any step was applied.
+// round proposes one step for each replay, and reports whether any step was applied.
 func (r *replayer) round(ctx context.Context) (applied bool) {
 	var keys []sns.ReplayKey
 	r.node.Machine.View(func(v raftfsm.View) { keys = v.Topics().Replays() })
@@ -79,7 +79,7 @@ func (r *replayer) round(ctx context.Context) (applied bool) {
 	return applied
 }
 
-// read makes the next step of a replay. It ends at a record that cannot be read.
+// read builds the next step of a replay. The step stops at the first unreadable record.
 func (r *replayer) read(ctx context.Context, key sns.ReplayKey) sns.ReplayStep {
 	plan, fetches := r.plan(key)
 	if plan == nil {
@@ -99,7 +99,7 @@ func (r *replayer) read(ctx context.Context, key sns.ReplayKey) sns.ReplayStep {
 	return plan.Step
 }
 
-// plan takes hold of the records that a replay needs next; nil if it has ended.
+// plan pins the records that a replay needs next. It returns a nil plan if the replay has ended.
 func (r *replayer) plan(key sns.ReplayKey) (plan *sns.ReplayPlan, fetches []raftfsm.Fetch) {
 	r.node.Machine.View(func(v raftfsm.View) {
 		if plan = v.Topics().PlanReplay(key); plan == nil {
@@ -112,7 +112,7 @@ func (r *replayer) plan(key sns.ReplayKey) (plan *sns.ReplayPlan, fetches []raft
 	return plan, fetches
 }
 
-// pin keeps a record readable after the view has ended.
+// pin returns a function that can read a stored body after the view has been released.
 func pin(v raftfsm.View, body uint64) raftfsm.Fetch {
 	if fetch, found := v.Body(body, sqs.Copy{}); found {
 		return fetch
@@ -120,8 +120,8 @@ func pin(v raftfsm.View, body uint64) raftfsm.Fetch {
 	return func() ([]byte, error) { return nil, raftfsm.ErrNoBody }
 }
 
-// unreadable skips the next record of a plan if no member has it, or if none has come up
-// with it for too long. Else the replay waits.
+// unreadable handles a record that this node cannot read. It skips the record if no member has it, or after
+// ReplayTimeout. Otherwise it schedules a retry.
 func (r *replayer) unreadable(ctx context.Context, plan *sns.ReplayPlan, body uint64, damage error) {
 	key := plan.Step.ReplayKey
 	subscription := string(sns.AppendSubscriptionARN(nil, key.Topic.Name, key.Subscription))

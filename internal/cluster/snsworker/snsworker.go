@@ -1,5 +1,5 @@
-// Package snsworker has the leader workers of SNS, which attempt pending deliveries and advance
-// archive replays and the redrives of targets, and the operations with which an operator manages deliveries.
+// Package snsworker contains the SNS leader workers, which attempt pending deliveries and advance archive replays and
+// target redrives. It also contains the operator commands for managing deliveries.
 package snsworker
 
 import (

@@ -11,15 +11,14 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// errNotProposed ends a long poll in place of its receive.
+// errNotProposed ends the long poll of AwaitMessages at the point where it would propose a receive.
 var errNotProposed = errors.New("the receive was not proposed")
 
-// AwaitMessages is a long poll that receives nothing. It returns when the queue may have a message
-// available, after 20 seconds, when ctx is done, or when the node drains or no longer leads. Waiting
-// takes no log entry.
+// AwaitMessages long-polls a queue without receiving. It returns when a message may be available, after 20 seconds,
+// when ctx is done, or when the node drains or loses leadership. Waiting writes no log entry.
 //
-// It is separate from Receive so that a worker need not reserve capacity while it waits, and
-// never has to cancel a receive, which would leave messages hidden that nobody holds.
+// It is separate from Receive so that a worker need not reserve capacity while it waits, and never has to cancel a
+// receive, which would leave messages in flight with no consumer.
 func (n Node) AwaitMessages(ctx context.Context, queue sqs.QueueKey) {
 	_, _ = n.LongPolls.Receive(ctx, &line.Poll{
 		Command:  sqs.ReceiveMessage{Queue: queue},
@@ -38,7 +37,7 @@ type Message struct {
 	fetch raftfsm.Fetch
 }
 
-// Receive receives messages without waiting for any. It always takes a log entry.
+// Receive receives the available messages without long polling. It always writes a log entry, even for an empty queue.
 func (n Node) Receive(ctx context.Context, c sqs.ReceiveMessage) ([]Message, error) {
 	outcome, err := n.Do(context.WithoutCancel(ctx), c)
 	if err = cmp.Or(err, outcome.Err); err != nil {
@@ -52,7 +51,7 @@ func (n Node) Receive(ctx context.Context, c sqs.ReceiveMessage) ([]Message, err
 	return messages, nil
 }
 
-// Read returns the content that a client would get. For a copy of a topic's message, that is the
+// Read returns a message's content as a client would receive it. For a message delivered by a topic, that is the SNS
 // envelope or the raw message.
 func (n Node) Read(ctx context.Context, m *Message) (sqs.Content, error) {
 	stored, err := m.fetch()

@@ -10,13 +10,13 @@ import (
 // result must still be recorded after a leadership transfer. The zero value is ready to use.
 type Tasks struct {
 	mu      sync.Mutex
-	ctx     context.Context // nil until it is needed
+	ctx     context.Context // created on first use
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 }
 
-// Go runs f in a goroutine, unless the node is draining, and reports whether it did. The context is
-// canceled when the node drains. Then f has a moment in which Node.Do still works.
+// Go runs f in a goroutine, unless the node is draining, and reports whether it did. The context is canceled when the
+// node drains, after which f has a short grace period in which Node.Do still works.
 func (t *Tasks) Go(f func(context.Context)) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -36,7 +36,7 @@ func (t *Tasks) Drain() {
 	t.cancel()
 }
 
-// Wait waits until all tasks have returned, or until the timeout. It must follow Drain.
+// Wait waits until all tasks have returned, or until the timeout. Call Drain first.
 func (t *Tasks) Wait(timeout time.Duration) {
 	done := make(chan struct{})
 	go func() {

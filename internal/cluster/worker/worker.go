@@ -30,7 +30,7 @@ type Worker interface {
 // Factory creates a worker. A node calls it once at startup, whether or not it ever leads.
 type Factory func(Node) Worker
 
-// Find returns the worker of type W, such as one of cluster.Node.Workers whose statistics are wanted.
+// Find returns the first worker of type W, for example to read the statistics of one of cluster.Node.Workers.
 func Find[W Worker](workers []Worker) (found W, ok bool) {
 	for _, w := range workers {
 		if found, ok = w.(W); ok {
@@ -40,18 +40,18 @@ func Find[W Worker](workers []Worker) (found W, ok bool) {
 	return found, ok
 }
 
-// Node is what a worker may use of its node. Everything in it is safe for concurrent use.
+// Node is the part of a cluster node that a worker may use. All its fields are safe for concurrent use.
 type Node struct {
-	// Machine is for viewing the state. Workers change the state only through Propose and Do.
+	// Machine gives read access to the state. Workers change the state only through Propose and Do.
 	Machine *raftfsm.Machine
-	// Propose returns when this node has applied the command, which is never forwarded to another
-	// leader. After an error the command may still be applied, so it must be idempotent.
+	// Propose commits a command and returns once this node has applied it. It never forwards to another leader. The
+	// command may still be applied after an error, so it must be idempotent.
 	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
 	// ProposeWithBodies is Propose for a command that has bodies.
 	ProposeWithBodies func(context.Context, raftfsm.Command, [][]byte) (raftfsm.Outcome, error)
-	// Do executes a command as a client's is executed: by whichever node leads, and at most once.
+	// Do executes a command like a client request: on whichever node is the leader, and at most once.
 	Do func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
-	// LongPolls is where AwaitMessages waits.
+	// LongPolls is the long-poll queue in which AwaitMessages waits.
 	LongPolls *line.Line
 	// Tasks runs work that may outlive the term.
 	Tasks *Tasks
@@ -60,10 +60,10 @@ type Node struct {
 	MayAct func() bool
 	// CallEndpoint makes one delivery attempt, under the cluster's rules for destinations.
 	CallEndpoint func(context.Context, delivery.Request) delivery.Result
-	// InvokeFunction calls a function synchronously, under the same rules.
+	// InvokeFunction calls a Lambda function synchronously, under the cluster's rules for destinations.
 	InvokeFunction func(context.Context, delivery.Invocation) delivery.InvokeResult
-	// FunctionSlots enforces lambda-concurrency across workers: hold a slot of FunctionLimits.Group
-	// during every call of a function. So that callers take turns, each waits for one slot at a time.
+	// FunctionSlots enforces the lambda-concurrency setting across workers. Hold a slot of FunctionLimits.Group during
+	// every invocation. For fairness, each caller waits for only one slot at a time.
 	FunctionSlots *semaphore.Keyed
 	// ReportUnreadable is called by Read, so that a message that is damaged on all members is dropped.
 	ReportUnreadable func(context.Context, sqs.QueueKey, sqs.Received, error)
@@ -74,7 +74,7 @@ type Node struct {
 	// AwaitMinute waits until this node has closed a minute of Metrics that is later than after, and
 	// returns the newest one. It reports false if the context ends first.
 	AwaitMinute func(ctx context.Context, after metricstore.Minute) (metricstore.Minute, bool)
-	// Now is cluster time.
+	// Now returns cluster time.
 	Now func() sqs.Time
 	// Elapsed is a monotonic clock.
 	Elapsed func() time.Duration

@@ -7,16 +7,16 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// SharedLimit describes a cluster-wide limit for its finding.
+// SharedLimit describes a cluster-wide resource limit, for the finding reported when an account reaches it.
 type SharedLimit struct {
 	Limit  share.Limit
-	Kind   string // of the finding
-	Plural string // what the limit counts
-	Remedy string // a sentence
+	Kind   string // kind of the finding
+	Plural string // plural noun for what the limit counts
+	Remedy string // complete sentence that suggests a fix
 }
 
-// Problems returns a problem for each account that has reached the limit. Its text says nothing about
-// other accounts. Usage without an account has none.
+// Problems returns a problem for each account that has reached the limit. The text reveals nothing about other
+// accounts. Usage that belongs to no account is skipped.
 func (l SharedLimit) Problems(version uint32, u share.Usage) (problems []trouble.Problem) {
 	for _, account := range l.Limit.Reached(version, u) {
 		if account == "" {

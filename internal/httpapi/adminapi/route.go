@@ -12,8 +12,8 @@ import (
 
 // Route is one operation of the admin port. Use NewRoute.
 type Route struct {
-	Pattern string // of http.ServeMux; a user is denied unless {account} is its own
-	Name    string // in denials and in the audit log
+	Pattern string // http.ServeMux pattern; a user is denied unless {account} is the user's account
+	Name    string // operation name shown in access denials and the audit log
 	Rule    Rule
 	Class   adminhttp.Class
 	Handler http.HandlerFunc
@@ -39,58 +39,58 @@ const (
 	ActionAdmin = "holdfast:Admin"
 )
 
-// Rule says who may use a route besides the operator. The zero Rule admits nobody else.
+// Rule specifies who may use a route besides the operator. The zero Rule allows only the operator.
 type Rule struct {
-	Scopes []iam.Scope // of tokens
-	// Target is what a user's request is about. It must be in the user's account, and all
-	// Actions must be allowed on it. If it is nil, the route is not for users.
+	Scopes []iam.Scope // token scopes that grant access
+	// Target returns the resource that a user's request acts on. It must be in the user's account, and all Actions must
+	// be allowed on it. If Target is nil, IAM users cannot use the route.
 	Target  TargetFunc
 	Actions []string
 
 	Leaderless bool // without a leader, tokens are checked against local state
-	Sensitive  bool // a read that the audit log records
+	Sensitive  bool // record the request in the audit log although it is a read
 	Stream     bool // the response stops when the caller loses access
 	MaxBody    int  // in bytes; 0 for the default
 }
 
-// Readers admits tokens with scope read, and users with ActionRead on the target.
+// Readers returns a Rule that allows tokens with the read scope, and users with ActionRead on the target.
 func Readers(of TargetFunc) Rule {
 	return Rule{Scopes: []iam.Scope{iam.ScopeRead}, Target: of, Actions: []string{ActionRead}}
 }
 
-// Admins admits users with ActionAdmin and all further actions on the target.
+// Admins returns a Rule that allows users with ActionAdmin and all the further actions on the target.
 func Admins(of TargetFunc, further ...string) Rule {
 	return Rule{Target: of, Actions: append([]string{ActionAdmin}, further...)}
 }
 
-// Target is a resource, or an account as a whole. Rules and findings name them alike.
+// Target identifies a resource or a whole account. Access rules and findings share this type.
 type Target = trouble.Subject
 
-// TargetFunc finds the target of a request by a user of the account own.
+// TargetFunc returns the target of a request. own is the account of the calling user.
 type TargetFunc func(r *http.Request, own string) Target
 
-// Account returns an account as a whole.
+// Account returns the Target for a whole account.
 func Account(id string) Target { return Target{Type: trouble.AccountSubject, Account: id, Name: id} }
 
-// QueryAccount is the account in ?account=, or else the user's own.
+// QueryAccount is a TargetFunc for the account in the ?account= parameter, which defaults to the user's own.
 func QueryAccount(r *http.Request, own string) Target {
 	return Account(cmp.Or(r.FormValue("account"), own))
 }
 
-// PathResource finds a resource by the wildcards {account} and {name}.
+// PathResource returns a TargetFunc for the resource named by the path wildcards {account} and {name}.
 func PathResource(of trouble.SubjectType) TargetFunc {
 	return func(r *http.Request, _ string) Target {
 		return Target{Type: of, Account: r.PathValue("account"), Name: r.PathValue("name")}
 	}
 }
 
-// Fixed is a target that does not depend on the request, such as an item of a list.
+// Fixed returns a TargetFunc that always returns t, for example to check one item of a list.
 func Fixed(t Target) TargetFunc {
 	return func(*http.Request, string) Target { return t }
 }
 
-// EventReaders admits those who could get at what a rule or schedule sends anyway. A function's
-// error response can repeat it.
+// EventReaders returns a Rule for users who can already obtain the payloads that a rule or schedule sends. It protects
+// a function's error response, which can echo the payload.
 func EventReaders(source Target) Rule {
 	action := "events:PutTargets"
 	if source.Type == trouble.ScheduleSubject {
@@ -99,7 +99,7 @@ func EventReaders(source Target) Rule {
 	return Rule{Target: Fixed(source), Actions: []string{ActionRead, action}}
 }
 
-// WithheldDetail replaces the error response of a target for a caller whom EventReaders does not admit.
+// WithheldDetail returns the text shown instead of a target's error response to callers that EventReaders denies.
 func WithheldDetail(source Target) string {
 	return "(details require the " + EventReaders(source).Actions[1] + " permission)"
 }

@@ -20,53 +20,54 @@ import (
 // Service returns what one service adds to a port. It is called once for each port.
 type Service func(Port) Part
 
-// Part is the admin part of a service. Every field is optional.
+// Part is what one service adds to the admin port. Every field is optional.
 type Part struct {
 	Routes    []Route
 	Resources []ResourceType
-	// FindARN returns the service's resource with an ARN, or nil. A policy check needs its tags.
+	// FindARN returns the service's resource with the given ARN, or nil. Policy checks need the resource's tags.
 	FindARN func(arn string) *policy.Resource
 	// Collect sends the service's metrics, like a prometheus.Collector. Scrapes can overlap.
 	Collect func(out chan<- prometheus.Metric, scrape Scrape)
-	// Facts adds what findings are derived from, or appends ready-made findings to facts.Problems.
-	// It must be safe for concurrent use.
+	// Facts adds the service's input for deriving findings, or appends finished findings to facts.Problems. It must be
+	// safe for concurrent use.
 	Facts func(facts *trouble.Facts)
 	// Start is called once the port has the parts of all services. Port.Findings must not be called earlier.
 	Start func()
 }
 
-// ResourceType is something that rules and findings can be about, such as a queue. Only the
-// operator may use the routes, or read the details of the findings, of an undeclared type.
+// ResourceType declares a type of resource, such as a queue, that rules and findings can refer to. For an undeclared
+// type, only the operator may use the routes or read the details of findings.
 type ResourceType struct {
 	Type trouble.SubjectType
 	// Lookup returns the ARN and tags on which policies are evaluated, even if the resource does not exist.
 	Lookup func(account, name string) *policy.Resource
-	// TokenDenial, if set, replaces the details of findings for a token with scope read.
+	// TokenDenial, if set, is shown instead of a finding's details to a token with the read scope.
 	TokenDenial string
-	// Metric, if set, names a gauge of the findings, with the labels account, kind and Type.
+	// Metric, if set, names a gauge of findings whose labels are "account", "kind" and the value of Type.
 	Metric, MetricHelp string
-	// MetricLabel, if set, replaces the label Type, so that types can share a gauge.
+	// MetricLabel, if set, is the label name to use instead of Type, so that several types can share a gauge.
 	MetricLabel string
 }
 
-// Scrape is what the port has read once for all services.
+// Scrape holds the data that the port reads once per Prometheus scrape and shares with all services.
 type Scrape struct {
 	Status  *cluster.Status
 	Metrics *cluster.Metrics
 	Leader  bool
-	Limit   int // of the resources of one type that have their own series
+	Limit   int // maximum number of resources per type that get their own series
 }
 
-// Port is what handlers need of the admin port.
+// Port is the part of the admin port that a service's handlers may use.
 type Port interface {
-	// WhenReady wraps a handler that reads local state, which may be stale unless the node is ready.
+	// WhenReady wraps a handler that reads local state so that it runs only on a ready node. Other nodes may be stale.
 	WhenReady(http.HandlerFunc) http.HandlerFunc
 	// Sees reports whether the caller may see an account. A list must omit all other accounts.
 	Sees(r *http.Request, account string) bool
-	// Lists reports whether a list may include a resource: the caller sees its account, and no policy
-	// explicitly denies it ActionRead on the resource.
+	// Lists reports whether a list may include a resource: the caller may see its account, and no policy explicitly
+	// denies the caller ActionRead on the resource.
 	Lists(r *http.Request, resource Target) bool
-	// Allows reports whether the caller also satisfies another rule, for parts of a response that need more.
+	// Allows reports whether the caller also satisfies another rule, for parts of a response that need more
+	// permissions.
 	Allows(r *http.Request, rule Rule) bool
 	// Findings returns the critical findings and warnings of the whole cluster, without texts and commands.
 	// They are incomplete unless this node is ready and every member has reported its own.
@@ -77,6 +78,6 @@ type Port interface {
 	Respond(w http.ResponseWriter, v any)
 	// Reject writes an error response.
 	Reject(w http.ResponseWriter, status int, message string)
-	// Fail writes the response for an error of Decode, or of the cluster.
+	// Fail writes the error response for an error returned by Decode or by the cluster.
 	Fail(w http.ResponseWriter, err error)
 }

@@ -11,7 +11,7 @@ import (
 
 var errBodyBudget = fmt.Errorf("%w: large request bodies are using their limit of %d MiB; try again", ErrBusy, bodyBudget>>20)
 
-// body is a request body that is charged by the bytes received, not by the length announced.
+// body is a request body that is charged to the memory budget by bytes received, not by Content-Length.
 type body struct {
 	io.ReadCloser
 	ctx     context.Context
@@ -20,7 +20,7 @@ type body struct {
 	lease   *budget.Lease
 
 	received int
-	charged  int // in addition to smallSize
+	charged  int // bytes charged to the budget; another smallSize bytes are free
 }
 
 func (b *body) Read(p []byte) (int, error) {

@@ -17,24 +17,24 @@ var ErrBusy = errors.New("the admin port is busy")
 // affect the others.
 type Class int
 
-// The classes.
+// Request classes.
 const (
 	Control  Class = iota // status and changes, which need little memory
-	Metrics               // scrapes
+	Metrics               // Prometheus scrapes
 	Lists                 // reads whose cost grows with the state
 	Messages              // reads of message bodies
 	Actions               // SQS and SNS actions, including long polls
-	Pages                 // console pages, which enter the other classes in turn
+	Pages                 // console pages, whose handlers then enter other classes
 	Streams               // unbuffered responses, with a deadline for each write
 )
 
 type limits struct {
 	name      string
-	running   int // requests at once; 0 for no limit
-	responses int // bytes of large responses that are being sent
+	running   int // maximum concurrent requests; 0 for no limit
+	responses int // memory budget in bytes for large responses that are being sent
 
-	// wait is how long a large response waits for memory. Meanwhile it holds a turn that small
-	// requests need, so it waits only if it reports a change, or if all of its class are as large.
+	// wait is how long a large response may wait for memory. While waiting it holds a slot that small requests need, so
+	// wait is nonzero only for classes that report changes or whose responses are all equally large.
 	wait time.Duration
 }
 
@@ -48,10 +48,10 @@ var classLimits = [...]limits{
 	Streams:  {"streams", 72, 0, 0}, // more than the 64 tails that a node allows
 }
 
-// maxWaiting is how many requests of a class can wait for their turn. They occupy connections.
+// maxWaiting is how many requests of a class can wait for a slot. It is limited because each holds a connection.
 const maxWaiting = 32
 
-// pool is the state of a class.
+// pool holds the concurrency slots and the response budget of one class.
 type pool struct {
 	limits    limits
 	admitted  chan struct{} // a token for each request that is waiting or running
@@ -63,11 +63,11 @@ func newPool(l limits) pool {
 	return pool{l, make(chan struct{}, l.running+maxWaiting), make(chan struct{}, l.running), budget.New(l.responses)}
 }
 
-// Enter waits until the request of ctx may run as one of the class. The caller must call leave when
-// it has written its response. The first class that a request enters determines how the response is
-// sent. Outside of a Server, Enter does nothing.
+// Enter waits for a concurrency slot in class for the request of ctx. The caller must call leave after writing its
+// response. The first class that a request enters determines how the response is sent. Outside of a Server, Enter does
+// nothing.
 //
-// Authenticate the request and read its body first, or a slow or anonymous client could hold a turn.
+// Authenticate the request and read its body first, or a slow or anonymous client could hold a slot.
 func Enter(ctx context.Context, class Class) (leave func(), err error) {
 	r, ok := ctx.Value(responseKey{}).(*response)
 	if !ok {

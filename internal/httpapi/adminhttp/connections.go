@@ -14,8 +14,8 @@ const (
 	// replace it. It also sets how fast a backlog of slow clients is cleared.
 	evictAfter = 250 * time.Millisecond
 
-	// At the limit, a new connection looks for a place every admitInterval, admitAttempts times.
-	// That blocks the accept loop, and with it the server's Close.
+	// At the connection limit, a new connection tries to get a slot every admitInterval, up to admitAttempts times.
+	// This blocks the accept loop, and therefore also the server's Close.
 	admitInterval = 10 * time.Millisecond
 	admitAttempts = 100
 )
@@ -32,14 +32,14 @@ type connections struct {
 type connection struct {
 	all *connections
 
-	// These are guarded by all.mu.
-	evictable time.Time // from when; zero while the server is working on a request
+	// The following fields are guarded by all.mu.
+	evictable time.Time // earliest time of eviction; zero while the server is working on a request
 	evicted   bool
 }
 
 type connectionKey struct{}
 
-// add is the server's ConnContext. It closes a connection for which it finds no place.
+// add is the server's ConnContext hook. It registers a connection, or closes it if no slot becomes free.
 func (cs *connections) add(ctx context.Context, socket net.Conn) context.Context {
 	c := &connection{all: cs}
 	for attempt := 1; !cs.tryAdd(socket, c); attempt++ {
@@ -82,7 +82,7 @@ func (cs *connections) evict() bool {
 	return true
 }
 
-// closeSocket bypasses TLS, whose Close would wait to send an alert.
+// closeSocket closes the underlying connection directly, because tls.Conn.Close could block sending an alert.
 func closeSocket(socket net.Conn) {
 	if secure, ok := socket.(*tls.Conn); ok {
 		socket = secure.NetConn()
@@ -90,7 +90,7 @@ func closeSocket(socket net.Conn) {
 	_ = socket.Close()
 }
 
-// stateChanged is the server's ConnState.
+// stateChanged is the server's ConnState hook.
 func (cs *connections) stateChanged(socket net.Conn, state http.ConnState) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -102,7 +102,7 @@ func (cs *connections) stateChanged(socket net.Conn, state http.ConnState) {
 	}
 }
 
-// protect prevents eviction until waitForClient. It returns false if it is too late.
+// protect prevents eviction until waitForClient is called. It returns false if the connection was already evicted.
 func (c *connection) protect() bool {
 	c.all.mu.Lock()
 	defer c.all.mu.Unlock()
@@ -110,7 +110,7 @@ func (c *connection) protect() bool {
 	return !c.evicted
 }
 
-// waitForClient allows eviction, unless it is called again within evictAfter.
+// waitForClient makes the connection evictable after evictAfter. Each call restarts that delay.
 func (c *connection) waitForClient() {
 	c.all.mu.Lock()
 	defer c.all.mu.Unlock()

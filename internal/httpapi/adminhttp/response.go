@@ -11,11 +11,11 @@ import (
 	"holdfast.internal/internal/httpapi/budget"
 )
 
-// response is the ResponseWriter of a handler. Unless it is a stream, it sends nothing before send.
+// response is the ResponseWriter passed to handlers. Except for streams, it buffers all output until send is called.
 type response struct {
 	ctx     context.Context
 	client  http.ResponseWriter
-	control *http.ResponseController // of client
+	control *http.ResponseController // controller for the client field
 	conn    *connection
 	server  *Server
 
@@ -25,7 +25,7 @@ type response struct {
 	status int
 	buffer bytes.Buffer
 	lease  *budget.Lease // nil while the response is small
-	err    error         // the budget has rejected the response
+	err    error         // set if the response did not fit in the memory budget
 }
 
 type responseKey struct{}
@@ -55,8 +55,8 @@ func (r *response) Write(p []byte) (int, error) {
 	return r.buffer.Write(p)
 }
 
-// charge grows the lease. A failed attempt disconnects the clients that have stalled, so waiting or
-// a retry can succeed.
+// charge grows the response's memory lease to size. A failed attempt disconnects stalled clients, which frees memory
+// for this request or a retry.
 func (r *response) charge(size int) error {
 	p := &r.server.pools[r.class]
 	if r.lease == nil {
@@ -73,7 +73,7 @@ func (r *response) charge(size int) error {
 	return fmt.Errorf("%w: large responses to %s are using their limit of %d MiB; try again", ErrBusy, p.limits.name, p.limits.responses>>20)
 }
 
-// FlushError is for http.ResponseController.
+// FlushError implements flushing for http.ResponseController. Only streams can be flushed.
 func (r *response) FlushError() error {
 	if r.class != Streams {
 		return http.ErrNotSupported
@@ -82,7 +82,7 @@ func (r *response) FlushError() error {
 	return r.control.Flush()
 }
 
-// Unwrap is for http.ResponseController.
+// Unwrap returns the underlying ResponseWriter, for http.ResponseController.
 func (r *response) Unwrap() http.ResponseWriter { return r.client }
 
 // send completes the response after the handler has returned.
@@ -121,7 +121,7 @@ func (r *response) reject(request *http.Request) {
 	header.Set("Content-Type", "application/json")
 	header.Set("Retry-After", "1")
 	if request.Method != http.MethodGet {
-		header.Set("x-holdfast-outcome", "unknown") // the handler has run
+		header.Set("x-holdfast-outcome", "unknown") // the handler has run, so its change may have been applied
 	}
 	r.status = http.StatusServiceUnavailable
 	_ = json.NewEncoder(&r.buffer).Encode(map[string]string{"error": r.err.Error()})

@@ -11,18 +11,18 @@ import (
 
 const (
 	maxHeaderBytes  = 16 << 10
-	maxHeaderFields = 100 // each takes about 100 bytes of memory, however short it is
+	maxHeaderFields = 100 // each field takes about 100 bytes of memory, however short it is
 
 	headerTimeout   = 10 * time.Second
-	requestTimeout  = time.Minute     // to send the headers and the body
-	responseTimeout = time.Minute     // to receive a buffered response
-	streamTimeout   = 5 * time.Minute // for each write
+	requestTimeout  = time.Minute     // time for the client to send the headers and body
+	responseTimeout = time.Minute     // time for the client to receive a buffered response
+	streamTimeout   = 5 * time.Minute // deadline for each write to a stream
 	idleTimeout     = 2 * time.Minute
 
-	// maxWait is how long a request waits for its turn or for memory. The CLI waits twice as long.
+	// maxWait is how long a request waits for a concurrency slot or for memory. The CLI waits twice as long.
 	maxWait = 5 * time.Second
 
-	// scrapeWait is maxWait for a scrape. With many queues, the ones before it take several seconds.
+	// scrapeWait replaces maxWait for metrics scrapes. With many queues, earlier scrapes can take several seconds.
 	scrapeWait = 30 * time.Second
 
 	// smallSize is the size up to which a body or response is not charged to a budget, so that it
@@ -54,7 +54,7 @@ func NewServer(handler http.Handler, maxConnections int) *Server {
 		MaxHeaderBytes:    maxHeaderBytes,
 		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       requestTimeout,
-		WriteTimeout:      responseTimeout, // for what net/http sends itself; a response restarts it
+		WriteTimeout:      responseTimeout, // covers net/http's own responses; response.send resets the deadline
 		IdleTimeout:       idleTimeout,
 		ConnContext:       s.connections.add,
 		ConnState:         s.connections.stateChanged,
@@ -76,7 +76,7 @@ func (s *Server) limit(handler http.Handler) http.HandlerFunc {
 		if len(r.Header) > maxHeaderFields {
 			w.Header().Set("Connection", "close")
 			http.Error(w, fmt.Sprintf("the request has more than %d header fields", maxHeaderFields), http.StatusRequestHeaderFieldsTooLarge)
-			_ = http.NewResponseController(w).SetReadDeadline(after(0)) // or net/http would wait for the body
+			_ = http.NewResponseController(w).SetReadDeadline(after(0)) // otherwise net/http would wait for the body
 			return
 		}
 		conn := r.Context().Value(connectionKey{}).(*connection)
@@ -97,7 +97,7 @@ func (s *Server) limit(handler http.Handler) http.HandlerFunc {
 	}
 }
 
-// after returns a deadline for a socket.
+// after returns the socket deadline that is d from now.
 func after(d time.Duration) time.Time {
 	return time.Now().Add(d) //nolint:forbidigo // sockets use the system clock
 }

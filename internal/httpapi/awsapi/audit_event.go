@@ -10,9 +10,9 @@ import (
 	"holdfast.internal/httpapi/audit"
 )
 
-// trail is what the audit log needs of the answer to a request.
+// trail holds the parts of a response that the audit log records.
 type trail struct {
-	code, message string // of an error
+	code, message string // error code and message; empty on success
 	response      map[string]any
 	omitted       bool
 }
@@ -20,7 +20,7 @@ type trail struct {
 // OmitFromAudit keeps a request that has no effect out of the audit log, unless it fails.
 func (r *Request) OmitFromAudit() { r.trail.omitted = true }
 
-// audit gives the audit log a request that has been answered.
+// audit records a completed request in the audit log.
 func (r *Request) audit(status int) {
 	log := r.Config.Audit
 	if log == nil || !log.Takes(r.Action.Data, r.trail.code != "") || r.trail.omitted {
@@ -32,7 +32,7 @@ func (r *Request) audit(status int) {
 		ErrorCode: r.trail.code, Response: r.trail.response, RequestID: string(r.id[:]), ReadOnly: r.Action.ReadOnly, Data: r.Action.Data,
 	}
 	if status == fasthttp.StatusForbidden || status >= fasthttp.StatusInternalServerError {
-		e.ErrorMessage = r.trail.message // other errors repeat the value that is wrong, whatever it is
+		e.ErrorMessage = r.trail.message // other error messages can quote arbitrary request values
 	}
 	e.Account = cmp.Or(e.Identity.Account, r.Settings.Account)
 	if r.call != nil {
@@ -47,11 +47,11 @@ func (r *Request) audit(status int) {
 	log.Record(&e)
 }
 
-// awsKeyID is the form of the ids that Holdfast and AWS make. An unknown id of another form is not
-// logged: it may be a secret in the wrong place.
+// awsKeyID matches the access key IDs that Holdfast and AWS generate. An unknown ID in another format is not logged,
+// because it may be a secret pasted into the wrong field.
 var awsKeyID = regexp.MustCompile(`^A[KS]IA[A-Z0-9]{16}$`)
 
-// auditIdentity is who has called or, if the signature was refused, whose key it named.
+// auditIdentity returns the caller or, if the signature was rejected, the owner of the key that the request named.
 func (r *Request) auditIdentity() audit.Identity {
 	if r.call != nil {
 		return r.call.Identity
@@ -75,7 +75,7 @@ func (r *Request) signatureRefused() bool {
 	return r.trail.code == r.Service.errorOf(InvalidSignature).Code || r.trail.code == r.Service.errorOf(UnknownKey).Code
 }
 
-// holderOf is whose key that is; zero if nobody's.
+// holderOf returns the owner of an access key, or the zero Caller if the key is unknown.
 func (r *Request) holderOf(keyID string) Caller {
 	if keyID != "" && keyID == r.Config.RootKey.ID {
 		return Caller{Account: r.Settings.Account, keyID: keyID}

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/httpapi/wire"
 )
 
-// Parameters copies parameters of a request to its audit event. The event has only those that a
-// service names, so one that an action gains stays out until somebody has judged it.
+// Parameters copies request parameters to the audit event. Only parameters that a service lists are copied, so a newly
+// added parameter is not logged until it has been reviewed.
 type Parameters struct {
 	r      *Request
 	values map[string]any
@@ -28,20 +28,20 @@ func (r *Request) auditRequest(account string) (values map[string]any, resources
 	return p.values, resources
 }
 
-// Text returns a parameter without logging it; empty if it is absent.
+// Text returns a parameter without logging it, or "" if it is absent.
 func (p Parameters) Text(name string) string {
 	text, _ := p.r.In.Text(name)
 	return text
 }
 
-// Texts logs parameters as they are.
+// Texts logs the named string parameters unchanged.
 func (p Parameters) Texts(names ...string) {
 	for _, name := range names {
 		p.Filtered(name, func(text string) string { return text })
 	}
 }
 
-// Filtered logs what filter leaves of a parameter.
+// Filtered logs a string parameter after passing it through filter.
 func (p Parameters) Filtered(name string, filter func(string) string) {
 	if text, ok := p.r.In.Text(name); ok {
 		p.values[lowerFirst(name)] = filter(text)
@@ -51,7 +51,7 @@ func (p Parameters) Filtered(name string, filter func(string) string) {
 // Set logs a value that the service has read itself.
 func (p Parameters) Set(name string, value any) { p.values[name] = value }
 
-// Numbers logs whole numbers.
+// Numbers logs the named integer parameters.
 func (p Parameters) Numbers(names ...string) {
 	for _, name := range names {
 		if n, ok := p.r.In.Int(name); ok {
@@ -69,21 +69,21 @@ func (p Parameters) Hidden(names ...string) {
 	}
 }
 
-// KeyID logs an access key ID, unless it may be a secret in the wrong place.
+// KeyID logs an access key ID parameter, unless the request failed and the value could be a misplaced secret.
 func (p Parameters) KeyID(name string) {
 	if p.r.trail.code == "" || awsKeyID.MatchString(p.Text(name)) {
 		p.Texts(name)
 	}
 }
 
-// List logs a list of texts under a name, but not in a data event.
+// List logs a string list parameter under the given name. It logs nothing for data events.
 func (p Parameters) List(name string, l wire.List) {
 	if texts, _ := p.r.In.Texts(l); len(texts) > 0 && !p.r.Action.Data {
 		p.values[name] = texts
 	}
 }
 
-// Map is List for a map of texts.
+// Map is like List for a string map parameter.
 func (p Parameters) Map(name string, m wire.Map) {
 	if pairs, _ := p.r.In.TextMap(m); len(pairs) > 0 && !p.r.Action.Data {
 		values := make(map[string]any, len(pairs))
@@ -96,7 +96,7 @@ func (p Parameters) Map(name string, m wire.Map) {
 
 func lowerFirst(name string) string { return strings.ToLower(name[:1]) + name[1:] }
 
-// auditResponse has the audit log learn from the response what the action has made.
+// auditResponse wraps r.Out so that the audit event records the names and IDs that a mutating action returns.
 func (r *Request) auditResponse() {
 	if log := r.Config.Audit; log != nil && log.Takes(r.Action.Data, false) && !r.Action.ReadOnly {
 		r.trail.response = map[string]any{}
@@ -104,7 +104,7 @@ func (r *Request) auditResponse() {
 	}
 }
 
-// auditedOutput notes names and ids on their way into a response.
+// auditedOutput is an Output that also captures names and IDs for the audit event.
 type auditedOutput struct {
 	Output
 	results  []string

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// ErrOpenToNetwork is the error of every request while Config.NeverOpen applies.
+// ErrOpenToNetwork is returned for every request while Config.NeverOpen is set and authentication is disabled.
 var ErrOpenToNetwork = Unavailable.With("This node rejects all requests because it listens on a network address while authentication is disabled. " +
 	"Set access to enforce, or start the node with --insecure.")
 
@@ -21,11 +21,11 @@ var (
 	errSealedSecret = Unavailable.With("This node lacks the master key needed to verify the request. Try another node, or check --master-key-file.")
 )
 
-// Enforced reports whether the request has to be verified, and allowed by a policy.
+// Enforced reports whether access is enforced: signatures are verified, and a policy must allow the request.
 func (r *Request) Enforced() bool { return r.Settings.Access == raftfsm.PoliciesEnforce }
 
-// authenticate finds out who calls, by the state as it is now. A request without a signature is
-// nobody's, and not refused for that; a signature that is there has to be right.
+// authenticate sets r.Caller from the node's current state. An unsigned request is anonymous, which is not an error
+// here. If access is enforced, a signature that is present must be valid.
 func (r *Request) authenticate() error {
 	r.Caller = Caller{Account: r.Settings.Account}
 	switch {
@@ -60,7 +60,7 @@ func (r *Request) verify() error {
 	}
 	secret, err := s.keys.open(s.broker.Keyring(), identities, key)
 	if err != nil {
-		return errSealedSecret // readiness has the details
+		return errSealedSecret // the node's readiness status reports the cause
 	}
 	if err := r.verifyAs(Caller{Account: user.Account, Signed: true, keyID: key.ID, User: user, identities: identities}, secret); err != nil {
 		return err
@@ -69,10 +69,10 @@ func (r *Request) verify() error {
 	return nil
 }
 
-// verifyAs makes holder the caller if the request is signed with key.
+// verifyAs sets r.Caller to holder if the request is signed with key.
 func (r *Request) verifyAs(holder Caller, key *sigv4.Key) error {
 	v := &r.verifier
-	now := v.verified // a signature does not expire while its request waits
+	now := v.verified // reuse the first verification time, so that a retry does not find the signature expired
 	if now.IsZero() {
 		now = time.UnixMilli(int64(r.server.broker.Now()))
 	}
@@ -87,7 +87,7 @@ func (r *Request) verifyAs(holder Caller, key *sigv4.Key) error {
 	return nil
 }
 
-// checkNoOlderSignature refuses versions 2 and 3, whose senders do not mean to be nobody.
+// checkNoOlderSignature rejects Signature Versions 2 and 3, rather than treat such requests as anonymous.
 func (r *Request) checkNoOlderSignature() error {
 	if r.version2Key() == nil && r.HTTP.Request.Header.Peek("X-Amzn-Authorization") == nil {
 		return nil
@@ -95,7 +95,8 @@ func (r *Request) checkNoOlderSignature() error {
 	return OldSignature.With("")
 }
 
-// signatureRefusal is the answer to an error of sigv4. It helps to find a proxy that is to blame.
+// signatureRefusal converts a sigv4 error to an API error. For a mismatch, it adds a response header and a debug log
+// line that help to diagnose a proxy that altered the request.
 func (r *Request) signatureRefusal(err error) error {
 	refusal, ok := errors.AsType[*sigv4.Error](err)
 	switch {
@@ -112,11 +113,11 @@ func (r *Request) signatureRefusal(err error) error {
 	return InvalidSignature.With(refusal.Message)
 }
 
-// verifier is the memory in which a request is verified.
+// verifier holds the reusable buffers for verifying a request's signature.
 type verifier struct {
 	request   sigv4.Request
 	signature sigv4.Signature
-	verified  time.Time // when the signature was first found good
+	verified  time.Time // when the signature was first verified; zero before that
 }
 
 func (v *verifier) release() {
@@ -124,12 +125,12 @@ func (v *verifier) release() {
 	v.signature.Reset()
 }
 
-// signedPart describes the request by the same path, query and body that its action is read from.
+// signedPart returns the request for SigV4 verification, using the same path, query and body that the action reads.
 func (r *Request) signedPart() *sigv4.Request {
 	h, uri, part := &r.HTTP.Request.Header, r.HTTP.URI(), &r.verifier.request
 	part.Method, part.Host, part.Header = h.Method(), h.Host(), signedHeader{h}
 	part.Path, part.Query, part.Body = uri.PathOriginal(), uri.QueryString(), r.HTTP.PostBody()
-	if part.Aliases == nil { // a method value is an allocation
+	if part.Aliases == nil { // set only once, because creating a method value allocates
 		part.Aliases = r.aliases
 	}
 	return part
@@ -138,7 +139,7 @@ func (r *Request) signedPart() *sigv4.Request {
 type signedHeader struct{ *fasthttp.RequestHeader }
 
 func (h signedHeader) Values(key string) [][]byte {
-	h.DisableNormalizing() // key is normal, and making it so again takes longer than finding it
+	h.DisableNormalizing() // key is already canonical, and normalizing it costs more than the lookup
 	defer h.EnableNormalizing()
 	return h.PeekAll(key)
 }

@@ -7,22 +7,22 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// decision is how far an attempt at a request has come with its permissions.
+// decision holds the authorization state of one attempt at a request.
 type decision struct {
-	tags    []policy.Tag // that it sets
-	tagKeys []string     // that it sets or removes
+	tags    []policy.Tag // tags that the request sets
+	tagKeys []string     // tag keys that the request sets or removes
 
-	listKey    string // a condition key of its service that has several values
+	listKey    string // name of a service-specific multivalued condition key
 	listValues []string
-	entry      policy.Facts // of the entry of a batch that is being decided
+	entry      policy.Facts // condition keys of the batch entry that is being authorized
 
-	allowed, denied bool // something was
-	byToken         bool // it is a link, which no policy is asked about
-	timed           bool // a policy has looked at the clock
-	sent            bool // the broker was given the premises
+	allowed, denied bool // whether any check has allowed, or denied, an action
+	byToken         bool // authorized by the secret token in a link, without a policy check
+	timed           bool // a policy decision depended on the current time
+	sent            bool // the request's preconditions were sent to the broker
 }
 
-// beginDecision makes the caller the first premise.
+// beginDecision resets the authorization state, and records the caller's identity as the first precondition.
 func (r *Request) beginDecision() {
 	r.decision = decision{}
 	p := &r.guard.Premises
@@ -32,8 +32,8 @@ func (r *Request) beginDecision() {
 	}
 }
 
-// Authorize denies a caller who may not do the action to a resource of its own account that
-// has no policy. Facts, which may be nil, adds condition keys to those of the request.
+// Authorize returns an error unless the caller may perform the action on a resource in the caller's own account that
+// has no resource policy. facts, which may be nil, adds condition keys to the request's.
 func (r *Request) Authorize(action string, resource *policy.Resource, facts func(policy.Facts) policy.Facts) error {
 	q := r.query(action, resource)
 	if facts != nil {
@@ -42,13 +42,13 @@ func (r *Request) Authorize(action string, resource *policy.Resource, facts func
 	return r.conclude(policy.Decide(q), action, resource.ARN)
 }
 
-// AllowByToken lets the request send commands without a policy's decision, because a secret in it is its proof.
+// AllowByToken lets the request send commands without a policy check, because it carries a secret token instead.
 func (r *Request) AllowByToken() { r.decision.byToken = true }
 
-// Allowed reports whether a policy has allowed the request something.
+// Allowed reports whether a policy has allowed at least one action for this request.
 func (r *Request) Allowed() bool { return r.decision.allowed }
 
-// Resource is the first one that was given to AuthorizeResource; zero if there is none.
+// Resource returns the first resource passed to AuthorizeResource, or the zero value if there is none.
 func (r *Request) Resource() raftfsm.ResourceKey {
 	if resources := r.guard.Premises.Resources; len(resources) > 0 {
 		return resources[0].Key
@@ -56,8 +56,8 @@ func (r *Request) Resource() raftfsm.ResourceKey {
 	return raftfsm.ResourceKey{}
 }
 
-// AuthorizeResource decides about a resource that may have a policy, and makes it a premise. Entitled is that of
-// policy.Query.
+// AuthorizeResource authorizes an action on a resource that may have a resource policy, and adds the resource to the
+// request's preconditions. For entitled, see policy.Query.Entitled.
 func (r *Request) AuthorizeResource(action string, key raftfsm.ResourceKey, entitled bool) error {
 	resource := r.server.broker.Resource(key)
 	q := r.query(action, resource.Parsed())
@@ -66,7 +66,7 @@ func (r *Request) AuthorizeResource(action string, key raftfsm.ResourceKey, enti
 	if resource.Exists {
 		v = r.server.verdicts.Decide(q)
 	} else {
-		v = policy.Decide(q) // made-up names shall not push out the verdicts of others
+		v = policy.Decide(q) // bypass the cache, so that nonexistent names cannot evict real entries
 	}
 	if p, seen := &r.guard.Premises, resource.Premise(v.ReadTags); !slices.Contains(p.Resources, seen) {
 		p.Resources = append(p.Resources, seen)
@@ -74,7 +74,7 @@ func (r *Request) AuthorizeResource(action string, key raftfsm.ResourceKey, enti
 	return r.conclude(v, action, q.Resource.ARN)
 }
 
-// anonymous is the identity of who has not signed.
+// anonymous is the policy identity of an unsigned request.
 var anonymous = new(policy.Identity)
 
 func (r *Request) query(action string, resource *policy.Resource) policy.Query {
@@ -88,7 +88,7 @@ func (r *Request) query(action string, resource *policy.Resource) policy.Query {
 	return q
 }
 
-// conclude notes a verdict, and words a denial as the service does at AWS.
+// conclude records a verdict. For a denial, it returns the error that the service returns on AWS.
 func (r *Request) conclude(v policy.Verdict, action, resource string) error {
 	d := &r.decision
 	if v.Allowed() {
@@ -108,14 +108,14 @@ func (r *Request) conclude(v policy.Verdict, action, resource string) error {
 
 // Denial is an action that the policies do not allow.
 type Denial struct {
-	Action string // as policies call it
+	Action string // action name as written in policies
 
 	resource string
 	request  *Request
 	verdict  policy.Verdict
 }
 
-// Message is AWS's message for a caller who has signed, with the action as the service spells it.
+// Message returns AWS's access denied message for a signed request. action is the name as the service spells it.
 func (d Denial) Message(action string) string {
 	return "User: " + d.request.Caller.ARN(d.request.Settings.Partition) + " is not authorized to perform: " + action + " on resource: " + d.resource + d.verdict.Why(action)
 }

@@ -12,43 +12,42 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Broker carries out commands. *cluster.Node is one.
+// Broker executes commands. *cluster.Node implements it.
 type Broker interface {
 	State
-	// Do carries out a command; bodies, one for each message that it sends, are
-	// copied. The error is one of cluster's sentinels, or a fault.
+	// Do executes a command. It copies bodies, of which there is one per message sent. The error is one of package
+	// cluster's sentinel errors, or an internal error.
 	Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error)
-	// Poll is a receive, which may wait.
+	// Poll receives messages, with long polling if requested.
 	Poll(ctx context.Context, p line.Poll) (cluster.Delivery, error)
-	// AwaitFormed waits until Settings and ParseHandle know the cluster. The error
-	// is that of Do.
+	// AwaitFormed waits until the cluster is bootstrapped, which Settings and ParseHandle need. It fails like Do.
 	AwaitFormed(ctx context.Context) error
-	// NoteKeyUse is told of each good signature of a user.
+	// NoteKeyUse is called for each request with a valid signature of an IAM user.
 	NoteKeyUse(key *iam.Key, service string)
 }
 
-// State is the part of Broker that a service may use directly. Its commands go through Do.
+// State is the part of Broker that a service may use directly. A service sends its commands through the function Do.
 type State interface {
 	// Sync waits until the node has applied all that was acknowledged before the call.
 	Sync(ctx context.Context) error
-	// Resource is what decisions need of a queue or topic, as far as this node knows it.
+	// Resource returns the data needed to authorize access to a queue or topic, from this node's local state.
 	Resource(key raftfsm.ResourceKey) *raftfsm.Resource
-	// Origins are the queues to which a move task without a destination may take messages.
+	// Origins returns the queues to which a move task without a destination may move messages from source.
 	Origins(source sqs.QueueKey) []sqs.QueueKey
 	ParseHandle(text string) (sqs.Receipt, bool)
 	Settings() raftfsm.Settings
-	// Identities are the users and their keys, as far as this node knows them.
+	// Identities returns the users and their keys from this node's local state, which may be stale.
 	Identities() *iam.State
-	// CurrentIdentities waits until the node knows all that was decided before the call.
+	// CurrentIdentities is like Identities, but first waits for all changes committed before the call.
 	CurrentIdentities(ctx context.Context) (*iam.State, error)
-	// Keyring opens the secrets of keys.
+	// Keyring returns the master keys that decrypt secret access keys.
 	Keyring() *keyring.Ring
 	Now() sqs.Time
 }
 
-// Do has the broker carry out a command or answer a question. R is
-// the type of the result; any where the caller has no use for it. The error may be a refusal.
-// It may also start the request over (carryOut), so an action makes one change, as its last call.
+// Do executes a command or read on the broker. R is the result type; use any to ignore the result. The error may be the
+// state machine's rejection of the command. An error may also restart the request (see carryOut), so an action must
+// make only one change, in its last call.
 func Do[R any](r *Request, c raftfsm.Command, bodies ...[]byte) (result R, err error) {
 	if err := r.checkAuthorized(c); err != nil {
 		return result, err

@@ -9,8 +9,8 @@ import (
 
 // Sizes in bytes.
 const (
-	// freeBody and freeBuffer are what a connection may use without a lease: the first for a request
-	// body, the second for its parsed form and again for the response.
+	// freeBody and freeBuffer are the bytes that a connection may use without a memory lease. freeBody applies to the
+	// request body, and freeBuffer separately to the parsed request and to the response.
 	freeBody   = 8 << 10
 	freeBuffer = 16 << 10
 
@@ -21,7 +21,7 @@ const (
 // memoryWait is how long a request that has had no effect yet waits for a budget.
 const memoryWait = 5 * time.Second
 
-// ErrRequestMemory is an error of ReadBody, for Reject.
+// ErrRequestMemory is returned by ReadBody when the request memory budget is exhausted. Callers pass it to Reject.
 var ErrRequestMemory = Throttled.With("Too many large requests are in progress. Try again.")
 
 var errResponseMemory = Throttled.With("Too many large responses are in progress. Try again.")
@@ -43,12 +43,12 @@ func (b *budgets) forRequest(size int) *budget.Budget {
 	return b.largeRequests
 }
 
-// Leased is the total size of the leases of requests and responses.
+// Leased returns the bytes of memory currently leased by requests and responses.
 func (s *Server) Leased() int {
 	return s.budgets.smallRequests.Used() + s.budgets.largeRequests.Used() + s.budgets.bulkParsing.Used() + s.budgets.responses.Used()
 }
 
-// resize is Lease.Resize for at most memoryWait. It reports whether it succeeded.
+// resize resizes a lease, waiting at most memoryWait for memory, and reports whether it succeeded.
 func (s *Server) resize(l *budget.Lease, size int) bool {
 	if l.TryResize(size) {
 		return true

@@ -8,9 +8,9 @@ import (
 // maxPooledBits is the base 2 logarithm of the largest pooled buffer's capacity.
 const maxPooledBits = 16
 
-// bufferPools hold the buffers of request and response bodies, so that idle connections need not.
-// The pool at index i has those with a capacity of 1<<i.
-var bufferPools [maxPooledBits + 1]sync.Pool // of *[]byte
+// bufferPools recycle request and response body buffers, so that idle connections hold none. The pool at index i holds
+// buffers with a capacity of 1<<i.
+var bufferPools [maxPooledBits + 1]sync.Pool // each pool holds *[]byte
 
 // bufferSize returns the capacity of a buffer for size bytes.
 func bufferSize(size int) int {
@@ -20,7 +20,7 @@ func bufferSize(size int) int {
 	return 1 << bits.Len(uint(size-1))
 }
 
-// getBuffer returns an empty buffer of bufferSize(size), which must be positive.
+// getBuffer returns an empty buffer with a capacity of bufferSize(size). size must be positive.
 func getBuffer(size int) []byte {
 	size = bufferSize(size)
 	if pool := poolOf(size); pool != nil {

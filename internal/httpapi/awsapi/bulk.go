@@ -20,8 +20,8 @@ const (
 
 var errBulkTooLarge = TooLarge.With(fmt.Sprintf("The uncompressed request body exceeds the size limit of %d bytes.", maxBulkBody))
 
-// bulkService returns the service of a request if it is Bulk, and else nil. In the Query protocol
-// only the signature can tell, because the parameters are in the body.
+// bulkService returns the request's service if Service.Bulk is set, and otherwise nil. In the Query protocol the
+// service is taken from the signature's scope, because the parameters are in the unparsed body.
 func (r *Request) bulkService() *Service {
 	service := r.Service
 	if r.IsQuery() {
@@ -33,8 +33,8 @@ func (r *Request) bulkService() *Service {
 	return service
 }
 
-// parseBulk is parse for a large or compressed request to a Bulk service. A kilobyte of compressed
-// data can become tens of megabytes, so the signature, the rate and the size are checked first.
+// parseBulk parses a large or compressed request to a Bulk service. A kilobyte of compressed data can expand to tens of
+// megabytes, so the signature, rate limit and size are checked first.
 func (r *Request) parseBulk(route Route, encoding []byte) (unreadable, err error) {
 	r.beginUnparsed(route)
 	if err := r.admitBulk(); err != nil {
@@ -59,7 +59,8 @@ func (r *Request) parseBulk(route Route, encoding []byte) (unreadable, err error
 	return unreadable, err
 }
 
-// readBulk reserves the most memory that each step can take, because the actual size is known only afterward.
+// readBulk decompresses and parses the body. Each step reserves its worst-case memory, as the real size is not yet
+// known.
 func (r *Request) readBulk(ctx context.Context, route Route, compressed bool) (unreadable, err error) {
 	reserved := r.server.budgets.bulkParsing.Lease()
 	defer reserved.Release()
@@ -81,7 +82,7 @@ func (r *Request) readBulk(ctx context.Context, route Route, compressed bool) (u
 	return unreadable, r.chargeParsed(size + cap(r.decompressed))
 }
 
-// errNotParsed ends an attempt that only authenticates.
+// errNotParsed makes carryOut stop after authentication, before it runs the action.
 var errNotParsed = errors.New("request is not parsed yet")
 
 // admitBulk counts the request against its account's rate and, while access is enforced, requires a valid signature.
@@ -107,7 +108,7 @@ func gunzip(data []byte, limit int64) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(reader, limit))
 }
 
-// body is what a Format reads. The signature covers the body as it was sent.
+// body returns the request body for a Format to parse, decompressed if necessary. Signatures cover the raw body.
 func (r *Request) body() []byte {
 	if r.decompressed != nil {
 		return r.decompressed

@@ -34,8 +34,8 @@ type call struct {
 	alive func() bool
 }
 
-// callHeaders are the only headers that Call passes on. All others are about the connection, the
-// signature or the format of the response.
+// callHeaders are the only headers that Call forwards. All others concern the connection, the signature or the response
+// format.
 var callHeaders = []string{"Content-Type", "User-Agent", "X-Amz-Target", "Amz-Sdk-Invocation-Id", "Amz-Sdk-Request", awsclient.IfPolicyHeader}
 
 var errCallService = MalformedRequest.With("Only SQS, SNS and Lambda actions are available on this endpoint.")
@@ -71,8 +71,8 @@ func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
 	return out, nil
 }
 
-// useRESTLine sets the method and the target of a call, if a REST service claims them. Other
-// protocols never see a path or a query from a call.
+// useRESTLine sets the HTTP method and URI of an in-process call from line, if a REST service claims them. For other
+// protocols, an in-process call is always POST /.
 func (s *Server) useRESTLine(h *fasthttp.RequestHeader, line string) {
 	method, target, _ := strings.Cut(line, " ")
 	h.SetMethod(method)
@@ -93,8 +93,8 @@ func (b leasedBody) Close() error {
 	return nil
 }
 
-// adoptPrincipal replaces authentication for a call. It looks a user up again on each attempt,
-// because the user's key may have been revoked in between.
+// adoptPrincipal replaces authentication for an in-process call. It looks up the user on each attempt, because the
+// user's key may have been revoked in between.
 func (r *Request) adoptPrincipal() error {
 	if r.Service.NetworkOnly {
 		return errCallService

@@ -13,7 +13,7 @@ import (
 // Requests and responses of the Smithy RPC v2 CBOR protocol must have this header.
 const headerProtocol, cborProtocol = "smithy-protocol", "rpc-v2-cbor"
 
-// ClaimCBOR returns the Service.Claim for the Smithy RPC v2 CBOR protocol. Name is that of the service's shape.
+// ClaimCBOR returns a Service.Claim for the Smithy RPC v2 CBOR protocol. name is the service's Smithy shape name.
 func ClaimCBOR(name string, actions map[string]*Action) func(*fasthttp.RequestHeader) (*Action, Format) {
 	infix := []byte("/service/" + name + "/operation/")
 	return func(h *fasthttp.RequestHeader) (*Action, Format) {

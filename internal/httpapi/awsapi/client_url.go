@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/httpapi/proxies"
 )
 
-// BaseURL is where the client that asks can reach the service: what the
-// operator said, else where the request was sent to.
+// BaseURL returns the URL at which this client can reach the service: the public-url setting, or else the address to
+// which the request was sent.
 func (r *Request) BaseURL() string {
 	if r.Settings.PublicURL != "" {
 		return strings.TrimRight(r.Settings.PublicURL, "/")
@@ -22,11 +22,10 @@ func (r *Request) BaseURL() string {
 	return scheme + "://" + host
 }
 
-// sentTo is how and where the client sent the request: what a trusted proxy says, else
-// what the client did.
+// sentTo returns the scheme and host that the client used, taking a trusted proxy's X-Forwarded headers into account.
 func (r *Request) sentTo() (scheme, host string) {
 	scheme, host = "http", string(r.HTTP.Request.Header.Host())
-	if !isHost(host) { // HTTP/1.0 may send none
+	if !isHost(host) { // an HTTP/1.0 request may have no Host header
 		host = r.HTTP.LocalAddr().String()
 	}
 	if r.HTTP.IsTLS() {
@@ -38,8 +37,8 @@ func (r *Request) sentTo() (scheme, host string) {
 	return scheme, host
 }
 
-// forwarded returns scheme and host as a proxy's headers change them. Of several
-// proxies the first one saw the client.
+// forwarded overrides scheme and host with the X-Forwarded headers. If a header has several values, it uses the first,
+// which comes from the proxy closest to the client.
 func forwarded(h *fasthttp.RequestHeader, scheme, host string) (string, string) {
 	first := func(name string) string { return proxies.First(string(h.Peek(name))) }
 	if proto := strings.ToLower(first("X-Forwarded-Proto")); proto == "http" || proto == "https" {

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/policy"
 )
 
-// requestFacts works out a condition key when a policy asks for it, which most never do.
+// requestFacts computes a request's condition keys on demand, because most policies use none.
 type requestFacts struct{ *Request }
 
 // Values implements policy.Facts.
@@ -54,10 +54,10 @@ func (r requestFacts) value(key string) string {
 	return r.Service.ConditionKey(r.Request, key)
 }
 
-// NoteTagKeys makes the keys of the tags that a request removes known to policies.
+// NoteTagKeys supplies the aws:TagKeys condition key for a request that removes tags.
 func (r *Request) NoteTagKeys(keys []string) { r.decision.tagKeys = keys }
 
-// NoteTags makes the tags that a request sets known to policies.
+// NoteTags supplies the aws:RequestTag and aws:TagKeys condition keys for a request that sets tags.
 func (r *Request) NoteTags(tags []policy.Tag) {
 	r.decision.tags = tags
 	for _, t := range tags {
@@ -65,10 +65,10 @@ func (r *Request) NoteTags(tags []policy.Tag) {
 	}
 }
 
-// NoteEntry makes the condition keys of one entry of a batch known to the decisions that follow.
+// NoteEntry supplies the condition keys of one batch entry to the authorization checks that follow.
 func (r *Request) NoteEntry(keys policy.Facts) { r.decision.entry = keys }
 
-// NoteList makes a multivalued condition key, given in lower case, known to policies. A request has at most one.
+// NoteList supplies a multivalued condition key, whose name must be in lower case. A request has at most one.
 func (r *Request) NoteList(key string, values []string) {
 	r.decision.listKey, r.decision.listValues = key, values
 }

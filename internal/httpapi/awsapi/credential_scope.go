@@ -10,12 +10,12 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// headerCredential is what a request says in its head that it was signed with.
+// headerCredential returns the unverified SigV4 credential from the Authorization header.
 func headerCredential(h *fasthttp.RequestHeader) sigv4.Credential {
 	return sigv4.HeaderCredential(h.PeekCanonical(headerAuthorization))
 }
 
-// version2Key is the key of a signature of version 2; nil if there is none.
+// version2Key returns the access key ID of a Signature Version 2 request, or nil if there is none.
 func (r *Request) version2Key() []byte {
 	if !r.IsQuery() {
 		return nil
@@ -24,8 +24,8 @@ func (r *Request) version2Key() []byte {
 	return key
 }
 
-// signingRegion is the region that a request has to be signed for. Clients may sign
-// those of a global service for the global endpoint, of the default partition or of the region's.
+// signingRegion returns the region that the request must be signed for. For a global service, clients may also sign for
+// the global region of the default partition or of the cluster's partition.
 func (r *Request) signingRegion() string {
 	if r.Service.Global {
 		signed := r.signedRegion()
@@ -36,19 +36,19 @@ func (r *Request) signingRegion() string {
 	return r.Settings.Region
 }
 
-// Bounds of what otherRegions keeps, since clients may make regions up.
+// Limits on the size of otherRegions, because clients can send arbitrary region names.
 const (
 	maxOtherRegions = 64
 	maxRegionLength = 64
 )
 
-// otherRegions are those that clients have signed for and that are not the cluster's.
+// otherRegions records the regions, other than the cluster's, that clients have signed requests for.
 type otherRegions struct {
 	mu   sync.Mutex
 	seen []string
 }
 
-// isNew notes a region, and reports whether that is for the first time.
+// isNew records a region, and reports whether it is new. It returns false once maxOtherRegions are recorded.
 func (o *otherRegions) isNew(region []byte) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -59,7 +59,7 @@ func (o *otherRegions) isNew(region []byte) bool {
 	return true
 }
 
-// noticeRegion tells, once a region, of clients that may expect queues of their own there.
+// noticeRegion warns once per region about clients that sign for another region and may expect separate queues there.
 func (r *Request) noticeRegion() {
 	region := r.credential.Scope().Region
 	region = region[:min(len(region), maxRegionLength)]

@@ -10,17 +10,17 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// Headers by which browsers tell where a request comes from, as the HTTP server spells them.
+// Headers in which browsers report a request's origin, in the HTTP server's canonical spelling.
 var (
 	headerOrigin    = []byte("Origin")
 	headerReferer   = []byte("Referer")
 	headerFetchSite = []byte("Sec-Fetch-Site")
 )
 
-// exposedHeaders are those of an answer that an SDK in a page reads.
+// exposedHeaders lists the response headers that an SDK running in a browser needs to read.
 const exposedHeaders = "Date, x-amzn-RequestId, x-amzn-query-error, x-amzn-ErrorType, x-holdfast-index, x-holdfast-node, x-holdfast-outcome, " + headerSignedHost
 
-// warnOfPagesEvery is how often the log tells of pages that were refused.
+// warnOfPagesEvery is the minimum interval between log warnings about rejected cross-origin requests.
 const warnOfPagesEvery = 10 * time.Second
 
 const foreignPageText = "Cross-origin requests from this origin are not allowed. To allow them, start the node with --cors-origin."
@@ -37,7 +37,7 @@ func (s *Server) allowedOrigin(h *fasthttp.RequestHeader) []byte {
 	return nil
 }
 
-// shareResponse lets a page of an allowed origin read the answer.
+// shareResponse adds the CORS headers that let a page from an allowed origin read the response.
 func (s *Server) shareResponse(ctx *fasthttp.RequestCtx) {
 	if origin := s.allowedOrigin(&ctx.Request.Header); origin != nil {
 		h := &ctx.Response.Header
@@ -47,8 +47,8 @@ func (s *Server) shareResponse(ctx *fasthttp.RequestCtx) {
 	}
 }
 
-// ServePreflight answers a browser that asks for a page of an allowed origin, and reports
-// whether it was one. Other preflights end in checkOrigin.
+// ServePreflight responds to a CORS preflight from an allowed origin, and reports whether it did. checkOrigin rejects
+// other preflights.
 func (s *Server) ServePreflight(ctx *fasthttp.RequestCtx) bool {
 	if !ctx.IsOptions() || s.allowedOrigin(&ctx.Request.Header) == nil {
 		return false
@@ -63,8 +63,8 @@ func (s *Server) ServePreflight(ctx *fasthttp.RequestCtx) bool {
 	return true
 }
 
-// checkOrigin refuses what any web page can make a browser send, as by a form, to a port that
-// the page's author cannot reach.
+// checkOrigin prevents cross-site request forgery. It rejects the requests that any web page can make a browser send
+// without a preflight, such as a form post, to a port that the page's author cannot reach directly.
 func (r *Request) checkOrigin() error {
 	s, h := r.server, &r.HTTP.Request.Header
 	if NeedsPreflight(h) || r.Enforced() && r.Caller.Signed {
@@ -81,15 +81,14 @@ func (r *Request) checkOrigin() error {
 	return AccessDenied.With(foreignPageText)
 }
 
-// NeedsPreflight reports whether a request has a header that a page may send only with the consent
-// of this port, or of a proxy in front of it. Other schemes of Authorization a browser adds by itself.
+// NeedsPreflight reports whether a request has a header that browsers send only after this port, or a proxy, has
+// allowed it in a CORS preflight. Authorization counts only with an AWS4 scheme, as browsers add others automatically.
 func NeedsPreflight(h *fasthttp.RequestHeader) bool {
 	return len(h.PeekCanonical(headerTarget)) > 0 || bytes.HasPrefix(h.PeekCanonical(headerAuthorization), []byte("AWS4-"))
 }
 
-// pageOrigin tells whether a page of another origin has caused the request, and which if the
-// browser says so. It sends Sec-Fetch-Site only to https and loopback, and no Origin for an image
-// or a link (Fetch standard).
+// pageOrigin returns the origin of the page that caused the request, if known, and whether it is cross-origin. Browsers
+// send Sec-Fetch-Site only to HTTPS and loopback URLs, and send no Origin for images or links (Fetch standard).
 func (r *Request) pageOrigin() (origin string, foreign bool) {
 	h := &r.HTTP.Request.Header
 	origin = string(h.PeekCanonical(headerOrigin))
@@ -107,7 +106,7 @@ func (r *Request) pageOrigin() (origin string, foreign bool) {
 	return origin, !own
 }
 
-// originOf is "null" for what is no URL, as in browsers.
+// originOf returns the origin of a URL. Like browsers, it returns "null" for an invalid URL.
 func originOf(text string) string {
 	u, err := url.Parse(text)
 	if err != nil {
@@ -116,15 +115,15 @@ func originOf(text string) string {
 	return u.Scheme + "://" + u.Host
 }
 
-// opensLink reports whether a person may have followed a link in a message, or pressed the button
-// on its page. The secret in the link protects it.
+// opensLink reports whether the request may come from a person who followed a link in a message, or pressed the button
+// on the linked page. The secret token in the link protects such requests from forgery.
 func (r *Request) opensLink() bool {
 	mode := string(r.HTTP.Request.Header.Peek("Sec-Fetch-Mode"))
 	return r.Action.Open && !r.Caller.Signed && !r.IsOpenCall() && !r.HTTP.IsOptions() && (mode == "navigate" || mode == "")
 }
 
-// IsOpenCall reports whether a request is an API call while access is open, and so acts for its
-// account even without a signature. The links in messages have no Version, and never do.
+// IsOpenCall reports whether the request is an API call with authentication disabled, which acts for its account even
+// if unsigned. Links in messages have no Version parameter, so they never count as API calls.
 func (r *Request) IsOpenCall() bool {
 	_, versioned := r.In.Text("Version")
 	return versioned && !r.Enforced()

@@ -19,9 +19,9 @@ type ServiceError interface {
 	ErrorCode() string
 }
 
-// Error is an error as the client reads it.
+// Error is an API error as it is sent to the client.
 type Error struct {
-	Code    string // in the Query protocol, the x-amzn-query-error header and the audit log
+	Code    string // error code for the Query protocol, the x-amzn-query-error header and the audit log
 	Type    string // the __type of the JSON protocol, if that differs from Code
 	Status  int
 	Message string
@@ -30,16 +30,16 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Code + ": " + e.Message }
 
-// With returns the error with a message.
+// With returns a copy of the error with the given message.
 func (e Error) With(message string) *Error {
 	e.Message = message
 	return &e
 }
 
-// Condition is an error that the requests of every service can meet. Each service may have its own code for it.
+// Condition is an error that can occur in every service. Each service may map it to its own error code.
 type Condition uint8
 
-// The conditions.
+// The error conditions common to all services.
 const (
 	AccessDenied Condition = iota
 	Unsigned
@@ -52,25 +52,25 @@ const (
 	UnsupportedMedia
 	TooLarge
 	Timeout
-	Throttled  // by a limit of this node
-	OverRate   // of the account
-	Overloaded // the cluster is
+	Throttled  // a limit of this node was reached
+	OverRate   // the account exceeded its request rate
+	Overloaded // the cluster is overloaded
 	Unavailable
 	OutcomeUnknown
 	Internal
 )
 
-// GenericTypes begins the Type of errors that are not in a service's model.
+// GenericTypes is the prefix of Error.Type for errors that are not in a service's API model.
 const GenericTypes = "com.amazon.coral.service#"
 
-// Values of the x-holdfast-outcome header, which says whether a request that failed was applied.
-// Without the header, the error itself says so.
+// Values of the x-holdfast-outcome header, which reports whether a failed request was applied. If the header is absent,
+// the error code implies the outcome.
 const (
 	notApplied = "not-applied"
 	unknown    = "unknown"
 )
 
-// conditions has the common errors of AWS's APIs.
+// conditions maps each Condition to the default error that AWS APIs return for it.
 var conditions = [...]struct {
 	code, localType  string
 	status           int
@@ -95,10 +95,10 @@ var conditions = [...]struct {
 	Internal:            {"InternalError", "InternalFailure", 500, unknown, "The request failed because of an unknown error."},
 }
 
-// With returns the condition as an error. An empty message stands for the service's own.
+// With returns the condition as an error. If message is empty, the service's default message is used.
 func (c Condition) With(message string) error { return conditionError{c, message} }
 
-// Malformed is the error of a request that cannot be read; err's text is for the client.
+// Malformed returns the error for a request that cannot be parsed. The text of err is sent to the client.
 func Malformed(err error) error { return MalformedRequest.With(err.Error()) }
 
 type conditionError struct {
@@ -142,7 +142,7 @@ func (s *Service) errorOf(c Condition) Error {
 	return e
 }
 
-// wireError returns what the client is told about err. It logs unexpected errors.
+// wireError converts err to the API error and x-holdfast-outcome value for the client. It logs unexpected errors.
 func (r *Request) wireError(err error) (e Error, outcome string) {
 	if rejection, ok := errors.AsType[ServiceError](err); ok && r.Service.Message != nil {
 		if message, ok := r.Service.Message(r, rejection); ok {
@@ -169,8 +169,8 @@ func (r *Request) wireError(err error) (e Error, outcome string) {
 	return e, conditions[c.condition].outcome
 }
 
-// EntryError returns what the client is told about an error that fails only some entries of a batch,
-// because the request has already had an effect and must not start over.
+// EntryError converts err to the API error for individual batch entries. It is used when the request has already had an
+// effect, and so must not be restarted.
 func (r *Request) EntryError(err error) Error {
 	if errors.Is(err, raftfsm.ErrOutdated) {
 		err = Overloaded.With("Permissions changed during the request. Try again.")
@@ -179,7 +179,7 @@ func (r *Request) EntryError(err error) Error {
 	return e
 }
 
-// fail makes the response an error. What was written of a success is dropped.
+// fail writes err as the response, discarding any output written so far.
 func (r *Request) fail(err error) {
 	e, outcome := r.wireError(err)
 	r.trail = trail{code: e.Code, message: e.Message}
@@ -210,12 +210,11 @@ func (r *Request) AppendError(buf []byte, e Error) []byte {
 	return AppendJSONError(buf, e)
 }
 
-// maxErrorText is the longest text of an error, in bytes. Many repeat what was
-// wrong in the request, however long that is.
+// maxErrorText is the maximum length of an error message in bytes. Many messages quote input of any length.
 const maxErrorText = 4096
 
-// Bounded cuts the middle out of a text that is too long: what is wrong with a
-// value is said before or behind it.
+// Bounded shortens text to maxErrorText by cutting out the middle, because error messages put their explanation before
+// or after the quoted value.
 func Bounded(text string) string {
 	const behind = maxErrorText / 4
 	if len(text) <= maxErrorText {

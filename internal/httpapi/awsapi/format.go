@@ -11,12 +11,12 @@ import (
 	"holdfast.internal/httpapi/wire"
 )
 
-// Format reads the body of a request and writes that of a success. One that Service.Claim
-// returns serves one request, so it may have state.
+// Format parses request bodies and writes success responses for one protocol. A Format returned by Service.Claim serves
+// a single request, so it may have state.
 type Format interface {
-	// Read parses the request. Size is the memory that this took, in bytes. The error's text is for the client.
+	// Read parses the request, and returns the memory used in bytes. The error's text is sent to the client.
 	Read(r *Request) (in wire.Input, size int, err error)
-	// Begin starts a response in buf, and End returns it. A request may begin again after End.
+	// Begin starts a response in buf, and End returns it. Begin may be called again after End.
 	Begin(r *Request, buf []byte) Output
 	End(r *Request) []byte
 	ContentType() string
@@ -60,7 +60,7 @@ func (JSON) End(r *Request) []byte {
 // ContentType implements Format.
 func (JSON) ContentType() string { return awsjson.ContentType }
 
-// Read reads the parameters of the URL first. It returns those before an error too.
+// Read parses the URL parameters and then the form body. On error, it still returns the parameters read so far.
 func (queryXML) Read(r *Request) (wire.Input, int, error) {
 	if r.bulk {
 		r.form.ResetBulk()
@@ -108,8 +108,8 @@ func (r *Request) AppendQueryError(buf []byte, e Error, detail bool) []byte {
 	})
 }
 
-// AppendJSONError appends the error document of the JSON protocol. An unknown operation has no message
-// (AWS recording of an unknown target), and that of a denial has a name of its own (AWS recording).
+// AppendJSONError appends the error document of the JSON protocol. As in responses recorded from AWS, an unknown
+// operation has no message, and AccessDenied spells the field "Message" instead of "message".
 func AppendJSONError(buf []byte, e Error) []byte {
 	buf = append(append(append(buf, `{"__type":"`...), cmp.Or(e.Type, e.Code)...), '"')
 	name := `,"message":`
@@ -122,8 +122,8 @@ func AppendJSONError(buf []byte, e Error) []byte {
 	return append(buf, '}')
 }
 
-// formatOf tells the protocols apart as AWS does, but that a form is Query even with a target:
-// a Perl client sends both.
+// formatOf detects the request's protocol as AWS does, except that a form body means the Query protocol even with an
+// X-Amz-Target header, because a Perl client sends both.
 func formatOf(h *fasthttp.RequestHeader) Format {
 	switch media := h.PeekCanonical(headerContentType); {
 	case isMedia(media, jsonMediaPrefix), hasTarget(h) && !isMedia(media, formMedia):
@@ -134,7 +134,7 @@ func formatOf(h *fasthttp.RequestHeader) Format {
 	return queryXML{}
 }
 
-// isJSONAsForm reports whether a form with a target is JSON after all: curl -d calls JSON a form.
+// isJSONAsForm reports whether a request with X-Amz-Target is JSON despite a form Content-Type, as sent by curl -d.
 func isJSONAsForm(r *fasthttp.Request) bool {
 	if !hasTarget(&r.Header) {
 		return false
@@ -147,8 +147,7 @@ func hasTarget(h *fasthttp.RequestHeader) bool {
 	return h.IsPost() && len(h.PeekCanonical(headerTarget)) > 0
 }
 
-// isMedia reports whether a Content-Type begins with that media type, in any
-// case (RFC 9110, section 8.3.1).
+// isMedia reports whether contentType begins with media, ignoring case (RFC 9110, section 8.3.1).
 func isMedia(contentType, media []byte) bool {
 	return len(contentType) >= len(media) && bytes.EqualFold(contentType[:len(media)], media)
 }

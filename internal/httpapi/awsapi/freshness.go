@@ -13,16 +13,16 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxAttempts is how often a request is decided before it is throttled. Only a change of its own
-// caller or resource between decision and log makes another attempt necessary.
+// maxAttempts is how many times a request is authorized before it is throttled. Another attempt is needed only if the
+// request's caller or resource changes between authorization and the log entry.
 const maxAttempts = 32
 
-// errUndecided is the fault of an action that does what nobody has authorized.
+// errUndecided reports a bug: an action sent a command that had not been authorized.
 var errUndecided = errors.New("action was not authorized")
 
-// carryOut decides from this node's state, which may be behind. What it allows is guarded by its
-// premises, and what it refuses is decided again when the state is newer than the request.
-// Unreadable is what was wrong with reading the request.
+// carryOut authorizes and runs the request against this node's state, which may be stale. An allowed request carries
+// preconditions, and is retried if they no longer hold. A denied request is checked again after the node has caught up.
+// unreadable is the error from parsing the request, if any.
 func (r *Request) carryOut(unreadable error) error {
 	for n := range maxAttempts {
 		refused, err := r.attempt(unreadable)
@@ -30,16 +30,16 @@ func (r *Request) carryOut(unreadable error) error {
 			err = cmp.Or(r.countDenial(), err)
 		}
 		if errors.Is(err, errOverRate) || errors.Is(err, errDeniedRate) {
-			return err // at no cost to the leader; the client tries again
+			return err // return without contacting the leader; the client will retry
 		}
 		if n == 0 && !refused && r.Enforced() && !r.decision.sent {
-			_, outdated := r.send(raftfsm.Probe()) // an answer of this node alone needs the leader's word too
+			_, outdated := r.send(raftfsm.Probe()) // a locally produced response also needs the leader to check the preconditions
 			err = cmp.Or(outdated, err)
 		}
 		if !errors.Is(err, raftfsm.ErrOutdated) && (!refused || n > 0) {
 			return err
 		}
-		time.Sleep(time.Duration(n) * time.Millisecond) // it may be the leader that has yet to apply
+		time.Sleep(time.Duration(n) * time.Millisecond) // back off, because the leader itself may be behind in applying
 		r.startOver()
 		if err := r.server.broker.Sync(r.server.context); err != nil {
 			return err
@@ -49,9 +49,9 @@ func (r *Request) carryOut(unreadable error) error {
 	return cluster.ErrOverloaded
 }
 
-// attempt runs the request once. Refused says that the error is of authentication or of a policy.
+// attempt runs the request once. refused is true if the error is an authentication or authorization failure.
 func (r *Request) attempt(unreadable error) (refused bool, err error) {
-	if err := r.authenticate(); err != nil { // AWS looks at the signature first
+	if err := r.authenticate(); err != nil { // as on AWS, signature errors take precedence
 		return true, err
 	}
 	if err := r.checkOrigin(); err != nil {
@@ -76,7 +76,7 @@ func (r *Request) attempt(unreadable error) (refused bool, err error) {
 	return r.decision.denied, err
 }
 
-// startOver drops what an attempt has made of the response.
+// startOver discards the response that the previous attempt has written.
 func (r *Request) startOver() {
 	response := &r.HTTP.Response
 	response.SwapBody(r.dropResponse())
@@ -84,7 +84,7 @@ func (r *Request) startOver() {
 	r.index = 0
 }
 
-// checkAuthorized keeps a command from the broker unless what it names was decided about.
+// checkAuthorized returns an error unless the request was authorized for the resource that c acts on.
 func (r *Request) checkAuthorized(c raftfsm.Command) error {
 	if !r.Enforced() {
 		return nil
@@ -101,7 +101,7 @@ func (r *Request) isAuthorized(key raftfsm.ResourceKey) bool {
 	return d.byToken || d.allowed && !d.denied && (key.Name == "" || slices.ContainsFunc(r.guard.Premises.Resources, decided))
 }
 
-// send gives the broker a command under the premises of the request. The error may be a refusal.
+// send executes a command under the request's preconditions. The error may be the state machine's rejection.
 func (r *Request) send(c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
 	r.guard.Command, r.decision.sent = c, true
 	done, err := r.server.broker.Do(r.server.context, &r.guard, bodies...)
@@ -109,7 +109,7 @@ func (r *Request) send(c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, er
 	return done, cmp.Or(err, done.Err)
 }
 
-// Inspect sends a read that a Rule needs for its decision, and that is therefore not authorized.
+// Inspect executes a read without an authorization check, for a Rule that needs the result to make its decision.
 func (r *Request) Inspect(read raftfsm.Command) (raftfsm.Outcome, error) {
 	if !r.Config.Registry.IsRead(read) {
 		return raftfsm.Outcome{}, fmt.Errorf("%w: %T is not a read", errUndecided, read)
@@ -117,14 +117,14 @@ func (r *Request) Inspect(read raftfsm.Command) (raftfsm.Outcome, error) {
 	return r.send(read)
 }
 
-// Receive is Do for a receive, which may wait. It reserves the memory for the messages and for a
-// response with them, so nothing may have been written to Out.
+// Receive is like Do for a receive, and may long-poll. It reserves memory for the messages and the response, so it must
+// be called before anything is written to r.Out.
 func (r *Request) Receive(c sqs.ReceiveMessage, wait time.Duration) (cluster.Delivery, error) {
 	if r.Enforced() && !r.isAuthorized(raftfsm.QueueResource(c.Queue)) {
 		return cluster.Delivery{}, errUndecided
 	}
 	if r.large {
-		wait = 0 // or it would hold its lease for as long as it waits
+		wait = 0 // a large request must not hold its memory lease during a long poll
 	}
 	if err := r.awaitEarlierReceives(c.Queue); err != nil {
 		return cluster.Delivery{}, err
@@ -136,10 +136,10 @@ func (r *Request) Receive(c sqs.ReceiveMessage, wait time.Duration) (cluster.Del
 	return delivery, err
 }
 
-// poll waits for messages. Its wait goes on over all attempts.
+// poll long-polls for messages. Time spent waiting in earlier attempts counts toward wait.
 func (r *Request) poll(c sqs.ReceiveMessage, wait time.Duration) (cluster.Delivery, error) {
 	p := line.Poll{Command: c, Premises: r.guard.Premises, Wait: wait, Waited: r.waited, Alive: r.alive(), Memory: receiveMemory{r}}
-	if connected := p.Alive; r.decision.timed { // no premise tells that a permission has run out
+	if connected := p.Alive; r.decision.timed { // preconditions cannot detect that a time-based permission has expired
 		p.Alive = func() bool {
 			return connected() && r.AuthorizeResource(r.Action.permission, raftfsm.QueueResource(c.Queue), false) == nil
 		}
@@ -153,10 +153,9 @@ func (r *Request) poll(c sqs.ReceiveMessage, wait time.Duration) (cluster.Delive
 	if err != nil {
 		r.waited += r.Config.Now().Sub(began)
 	}
-	r.decision.denied = false // it is the next attempt that refuses
+	r.decision.denied = false // leave it to the next attempt to report a denial
 	return delivery, err
 }
 
-// PolicyTries is how often a policy is changed anew because somebody else has
-// changed it meanwhile.
+// PolicyTries is how many times a read-modify-write of a policy is attempted when it conflicts with other changes.
 const PolicyTries = 8

@@ -8,9 +8,9 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// FindFunction returns the name in the setting lambda whose URL a delivery to an ARN calls, and whether
-// there is one. Only what follows the first ":function:" counts, and a qualifier without a URL of its
-// own calls the unqualified function.
+// FindFunction returns the entry name in the "lambda" setting that a delivery to arn invokes, and whether that entry
+// exists. Only the text after the first ":function:" is matched. A qualified name without its own entry falls back to
+// the unqualified function.
 func FindFunction(setting, arn string) (name string, found bool) {
 	_, qualified, _ := strings.Cut(arn, ":function:")
 	unqualified, _, _ := strings.Cut(qualified, ":")
@@ -23,8 +23,8 @@ func FindFunction(setting, arn string) (name string, found bool) {
 	return unqualified, found
 }
 
-// FunctionARNs returns the ARNs in an account on which a Deny applies to a delivery to arn: that of the
-// function that it names, and that of the function that it calls, if they differ.
+// FunctionARNs returns the function ARNs in account on which an explicit Deny blocks a delivery to arn: the function
+// that arn names and, if different, the function that is actually invoked.
 func FunctionARNs(settings *raftfsm.Settings, account, arn string) []string {
 	_, named, _ := strings.Cut(arn, ":function:")
 	all := []string{settings.ARNs().Function(arns.Key{Account: account, Name: named})}

@@ -5,18 +5,18 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// Caller is who sent a request: a user, the root of an account, or nobody.
+// Caller identifies the sender of a request: an IAM user, an account's root, or an anonymous client.
 type Caller struct {
-	Account string // 12 digits; for nobody the cluster's own
+	Account string // 12 digits; the cluster's default account for an anonymous caller
 	Signed  bool
 
-	// These are known only while access is enforced.
+	// The following fields are set only if access is enforced.
 	keyID      string
 	User       *iam.User  // nil for the root key
-	identities *iam.State // in which User was found
+	identities *iam.State // the IAM state in which User was found
 }
 
-// ARN names a caller who has signed.
+// ARN returns the ARN of a caller that signed the request.
 func (c Caller) ARN(p arns.Partition) string {
 	if c.User != nil {
 		return c.User.ARNIn(p)
@@ -24,8 +24,8 @@ func (c Caller) ARN(p arns.Partition) string {
 	return p.Root(c.Account)
 }
 
-// claimedCaller is who calls while access is open, where any signature is taken for good. An
-// access key id of 12 digits names an account; any other belongs to the cluster's own.
+// claimedCaller returns the caller when authentication is disabled and signatures are not verified. A 12-digit access
+// key ID selects that account; any other key maps to the cluster's default account.
 func (r *Request) claimedCaller() Caller {
 	key := r.credential.KeyID()
 	if r.credential == nil {

@@ -9,12 +9,12 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// openedKeys spares a request the opening of a secret and the four HMACs of a signing key.
-// Whether a key is valid it does not know: that is asked of the state each time.
+// openedKeys caches decrypted secret keys, which saves each request a decryption and the four HMACs that derive a
+// signing key. It does not track whether a key is valid; callers check that against the state on every request.
 type openedKeys struct {
 	mu       sync.RWMutex
 	byID     map[string]openedKey
-	revision uint64 // of the identities by which byID was last swept
+	revision uint64 // IAM state revision at the last sweep of byID
 }
 
 type openedKey struct {
@@ -22,7 +22,7 @@ type openedKey struct {
 	key  *sigv4.Key
 }
 
-// open returns the secret of a key that is in identities.
+// open returns the decrypted secret of key, which must be in identities, and caches it.
 func (o *openedKeys) open(ring *keyring.Ring, identities *iam.State, key *iam.Key) (*sigv4.Key, error) {
 	o.mu.RLock()
 	opened, known := o.byID[key.ID]
