@@ -59,7 +59,8 @@ type Scrape struct {
 
 // Port is the part of the admin port that a service's handlers may use.
 type Port interface {
-	// WhenReady wraps a handler that reads local state so that it runs only on a ready node. Other nodes may be stale.
+	// WhenReady wraps a handler that reads local state, which may be stale on a node that is not ready. Such a node
+	// rejects the request unless it has the parameter stale=true.
 	WhenReady(http.HandlerFunc) http.HandlerFunc
 	// Sees reports whether the caller may see an account. A list must omit all other accounts.
 	Sees(r *http.Request, account string) bool
