@@ -16,24 +16,24 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// What the folder of a run holds.
+// The files and subdirectories in the output directory of a run.
 const (
 	recordFile  = "run.json"
 	planFile    = "plan.json"
 	historyFile = "history.jsonl"
 	samplesFile = "samples.jsonl"
-	logSuffix   = ".raftlog.jsonl" // after the name of a node
+	logSuffix   = ".raftlog.jsonl" // appended to a node's name
 	textFile    = "report.txt"
 	jsonFile    = "report.json"
 	pageFile    = "report.html"
 	nodesDir    = "nodes"
-	dataDir     = "data" // while the nodes run
+	dataDir     = "data" // exists only while the nodes run
 )
 
-// directory is the path of the folder of a run.
+// directory is the path of a run's output directory.
 type directory string
 
-// newDir refuses one that has files: the evidence of an earlier run is never overwritten.
+// newDir creates an output directory. It rejects a non-empty one, so that an earlier run is never overwritten.
 func newDir(dir string) (directory, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -53,7 +53,7 @@ func newDir(dir string) (directory, error) {
 
 func (f directory) path(name string) string { return filepath.Join(string(f), name) }
 
-// write makes a file whole, or leaves it as it was.
+// write replaces the named file atomically. On failure, the file is unchanged.
 func (f directory) write(name string, content func(io.Writer) error) error {
 	file, err := os.Create(f.path(name + ".tmp"))
 	if err != nil {
@@ -123,7 +123,7 @@ func (f directory) readSamples() (samples []history.Sample, err error) {
 	return samples, err
 }
 
-// readLogs returns the dumped logs, by node.
+// readLogs returns the dumped Raft logs, keyed by node name.
 func (f directory) readLogs() (map[string][]history.Command, error) {
 	entries, err := os.ReadDir(string(f))
 	if err != nil {
@@ -146,7 +146,7 @@ func (f directory) readLogs() (map[string][]history.Command, error) {
 	return logs, nil
 }
 
-// Save writes the report into a folder: as text, as JSON and as a page.
+// Save writes the report into dir as text, JSON and HTML.
 func (r *Result) Save(dir string) error {
 	f := directory(dir)
 	return errors.Join(

@@ -18,7 +18,7 @@ const (
 	sampleTimeout = 2 * time.Second
 )
 
-// samples collects what the nodes say of themselves, from several goroutines.
+// samples collects the status reports of the nodes. It is safe for concurrent use.
 type samples struct {
 	mu   sync.Mutex
 	list []history.Sample
@@ -36,7 +36,7 @@ func (s *samples) all() []history.Sample {
 	return slices.Clone(s.list)
 }
 
-// sampleNodes asks each node for its status until ctx ends, and once more then.
+// sampleNodes polls the status of each node until ctx is done, and then takes one final sample.
 func (r *run) sampleNodes(ctx context.Context) {
 	var nodes sync.WaitGroup
 	nodes.Go(func() { r.watchStates(ctx) })
@@ -52,7 +52,7 @@ func (r *run) sampleNodes(ctx context.Context) {
 	nodes.Wait()
 }
 
-// sample adds a sample without the digests that are known, and returns all that the node has.
+// sample records a node's status, omitting the state digests in known. It returns the node's current digests.
 func (r *run) sample(ctx context.Context, node *fault.Node, known []fault.Digest) []fault.Digest {
 	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
 	defer cancel()
@@ -76,7 +76,7 @@ func (r *run) sample(ctx context.Context, node *fault.Node, known []fault.Digest
 	return known
 }
 
-// recordExit notes the end of a process that no fault explains.
+// recordExit records a process exit that no injected fault explains.
 func (r *run) recordExit(e nemesis.Exit) {
 	now, output := r.recorder.Now(), strings.TrimSpace(e.Output)
 	r.samples.add(history.Sample{

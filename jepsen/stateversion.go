@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// skipUnsupported drops the workloads that need a higher state version than the cluster has. That
-// happens only with an earlier release, or on a cluster that is held at the version of one.
+// skipUnsupported drops the workloads that need a higher state version than the cluster has. That happens only with an
+// earlier release, or on a cluster that is pinned to an earlier release's state version.
 func (r *run) skipUnsupported(ctx context.Context) error {
 	c := &r.Config
 	if c.Target.Binary == "" && c.Target.UpgradeFrom == "" {

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/jepsen/report"
 )
 
-// record is what a verdict needs to know of a run beside its history.
+// record holds the facts about a run, other than its history, that the verdict depends on.
 type record struct {
 	Config    Config              `json:"config"`
 	Version   string              `json:"version"`
@@ -19,26 +19,26 @@ type record struct {
 	Replay    string              `json:"replay"`
 	Started   time.Time           `json:"started"`
 	Duration  time.Duration       `json:"duration_ns"` // 0 until the run has ended
-	Recorded  int                 `json:"recorded"`    // the length of the history by then
+	Recorded  int                 `json:"recorded"`    // length of the history when the run ended
 	Checks    checker.Options     `json:"checks"`
 	Minima    []checker.Minimum   `json:"minima"`
 	Injected  map[string]int      `json:"injected"`
 	Skipped   map[string]string   `json:"skipped,omitempty"`
-	Witnessed []checker.Violation `json:"witnessed,omitempty"` // by the nemesis, outside the history
-	Doubts    []string            `json:"doubts,omitempty"`    // why the run cannot be valid
-	Failures  []string            `json:"failures,omitempty"`  // of the harness
+	Witnessed []checker.Violation `json:"witnessed,omitempty"` // violations that the nemesis observed outside the history
+	Doubts    []string            `json:"doubts,omitempty"`    // reasons why the verdict cannot be "valid"
+	Failures  []string            `json:"failures,omitempty"`  // failures of the harness itself
 
-	ongoing bool // calls without an answer may yet get one
+	ongoing bool // the run is in progress, so unanswered calls may still get a response
 }
 
-// Result is a run that has been judged.
+// Result is the report of a checked run, with the operations and samples that it is based on.
 type Result struct {
 	Report     *report.Report
 	Operations []history.Operation
 	Samples    []history.Sample
 }
 
-// Counters beside those of the checkers.
+// Names of the counters that the harness adds to the checkers' counters.
 const (
 	leaderChanges = "leader changes"
 	allFaults     = "faults"
@@ -46,7 +46,7 @@ const (
 
 func faultCounter(name string) string { return name + " faults" }
 
-// judge gives the verdict. A violation is a proof, so it stands whatever else went wrong.
+// judge checks the operations and returns the verdict. A violation proves a bug, so it overrides any other failure.
 func (r *record) judge(operations []history.Operation) *Result {
 	checked := checker.Check(operations, r.Checks)
 	for name, n := range r.Injected {
@@ -86,8 +86,8 @@ func (r *record) judge(operations []history.Operation) *Result {
 	return &Result{Report: out, Operations: operations, Samples: r.Checks.Samples}
 }
 
-// countEndedUnknown counts the unknown outcomes but for the calls under way, which have
-// neither a status nor an error.
+// countEndedUnknown counts the client calls with an unknown outcome. It skips calls that are still in flight, which
+// have neither a status nor an error.
 func countEndedUnknown(operations []history.Operation) (n int) {
 	for i := range operations {
 		if o := &operations[i]; o.Kind.ByClient() && o.Outcome == history.Info && (o.Status != 0 || o.Error != "") {
@@ -97,7 +97,7 @@ func countEndedUnknown(operations []history.Operation) (n int) {
 	return n
 }
 
-// countLeaderChanges counts the terms after the first in which a leader was seen.
+// countLeaderChanges returns the number of terms in which a leader was seen, minus the first.
 func countLeaderChanges(samples []history.Sample) int {
 	terms := map[uint64]bool{}
 	for _, s := range samples {
@@ -108,7 +108,7 @@ func countLeaderChanges(samples []history.Sample) int {
 	return max(len(terms)-1, 0)
 }
 
-// coverage lists what the run must have met, and what else it has.
+// coverage returns each counter that has a required minimum or a nonzero count, sorted by name.
 func (r *record) coverage(counters checker.Counters) []report.Counter {
 	minima := map[string]int{}
 	for name, n := range counters {
@@ -128,7 +128,7 @@ func (r *record) coverage(counters checker.Counters) []report.Counter {
 	return list
 }
 
-// uncovered tells of each minimum that is not reached.
+// uncovered returns a message for each coverage counter that is below its minimum.
 func uncovered(r *report.Report) []string {
 	var missed []string
 	for _, c := range r.Coverage {

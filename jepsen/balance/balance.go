@@ -1,8 +1,7 @@
-// Package balance is a small load balancer for the nodes of a cluster on one
-// machine: each request goes to the next node that is ready.
+// Package balance is a small round-robin load balancer for the ready nodes of a cluster on one machine.
 //
-// It stands for whatever a user has in front of a cluster. It knows nodes by
-// GET /health/ready alone, and repeats a request only if no connection was made.
+// It stands in for the load balancer that a user puts in front of a cluster. Its only health check is GET
+// /health/ready, and it retries a request only if no connection was established.
 package balance
 
 import (
@@ -23,8 +22,7 @@ import (
 )
 
 const (
-	// lookEvery is how often a node is asked whether it is ready, lookTimeout how
-	// long it may take over the answer.
+	// lookEvery is the interval between a node's readiness checks, and lookTimeout is the timeout of each check.
 	lookEvery   = 100 * time.Millisecond
 	lookTimeout = time.Second
 
@@ -32,27 +30,26 @@ const (
 	dialTimeout = time.Second
 )
 
-// errNone says that no node is ready: as when no connection is made, nobody has seen
-// anything of the request.
+// errNone reports that no node is ready. It is a dial error because no node has seen any part of the request.
 var errNone error = &net.OpError{Op: "dial", Net: "tcp", Err: errors.New("no node is ready")}
 
-// Balancer is an http.Handler.
+// Balancer is an http.Handler that proxies each request to the next ready node.
 type Balancer struct {
 	nodes []*node
 	turns *turns
 	proxy *httputil.ReverseProxy
-	looks *http.Client // by which nodes are asked whether they are ready
+	looks *http.Client // client for readiness checks
 	next  atomic.Uint64
 }
 
 type node struct {
 	url    *url.URL
-	health string // the URL that says whether it is ready
+	health string // URL of the node's readiness check
 	ready  *atomic.Bool
 }
 
-// New makes a balancer of the nodes with these API URLs, which it reaches by
-// transport. None counts as ready before it was asked.
+// New returns a balancer for the nodes at the given API URLs, which it reaches through transport. A node is not
+// considered ready until it passes a readiness check.
 func New(endpoints []string, transport http.RoundTripper) (*Balancer, error) {
 	var nodes []*node
 	for _, endpoint := range endpoints {
@@ -65,9 +62,9 @@ func New(endpoints []string, transport http.RoundTripper) (*Balancer, error) {
 	return newBalancer(nodes, transport), nil
 }
 
-// Beside makes a balancer of another port of the same nodes, whose URLs are in the
-// same order. A node is ready there when the first port says so. While none is, any
-// that accepts a connection is asked: an admin port has most to tell then.
+// Beside returns a balancer for another port of the same nodes, with endpoints in the same order as b's. It shares b's
+// readiness state. While no node is ready, it uses any node that accepts a connection, because that is when the admin
+// port is most useful.
 func (b *Balancer) Beside(endpoints []string) (*Balancer, error) {
 	beside, err := New(endpoints, b.turns.transport)
 	if err != nil {
@@ -88,7 +85,7 @@ func newBalancer(nodes []*node, transport http.RoundTripper) *Balancer {
 	b.turns = &turns{balancer: b, transport: transport}
 	b.proxy = &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
-			r.Out.Host = r.In.Host // queue URLs are made of it
+			r.Out.Host = r.In.Host // the broker builds queue URLs from the Host header
 			r.Out.URL.Scheme = "http"
 		},
 		Transport:     b.turns,
@@ -99,8 +96,8 @@ func newBalancer(nodes []*node, transport http.RoundTripper) *Balancer {
 	return b
 }
 
-// refuse answers as load balancers do, in HTML: by its first tag botocore knows a
-// gateway's error, which it tries again, from an answer that it cannot parse.
+// refuse writes an HTML error page, as real load balancers do. botocore uses the first tag to distinguish a gateway
+// error, which it retries, from a response that it cannot parse.
 func refuse(w http.ResponseWriter, _ *http.Request, err error) {
 	status := http.StatusBadGateway
 	if errors.Is(err, errNone) {
@@ -111,7 +108,7 @@ func refuse(w http.ResponseWriter, _ *http.Request, err error) {
 	_, _ = fmt.Fprintf(w, "<html><body><h1>%d %s</h1><p>%s</p></body></html>\n", status, http.StatusText(status), html.EscapeString(err.Error()))
 }
 
-// NewTransport is for nodes on this machine.
+// NewTransport returns an HTTP transport suited to nodes on this machine.
 func NewTransport() *http.Transport {
 	return &http.Transport{
 		DialContext:         (&net.Dialer{Timeout: dialTimeout}).DialContext,
@@ -120,15 +117,15 @@ func NewTransport() *http.Transport {
 	}
 }
 
-// Transport is for a client that is its own balancer: a request goes to the next
-// node that is ready, and an error is that of the connection to it.
+// Transport returns a RoundTripper for client-side load balancing. It sends each request to the next ready node, and
+// returns connection errors directly instead of as gateway responses.
 func (b *Balancer) Transport() http.RoundTripper { return b.turns }
 
 // ServeHTTP implements http.Handler.
 func (b *Balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) { b.proxy.ServeHTTP(w, r) }
 
-// Watch asks the nodes whether they are ready until ctx is done. changed, which may
-// be nil, is told of each change; it is called by several goroutines.
+// Watch polls the readiness of the nodes until ctx is done. If changed is not nil, Watch calls it on every readiness
+// change, possibly from several goroutines at once.
 func (b *Balancer) Watch(ctx context.Context, changed func(endpoint string, ready bool)) {
 	var watchers sync.WaitGroup
 	for _, n := range b.nodes {
@@ -137,7 +134,7 @@ func (b *Balancer) Watch(ctx context.Context, changed func(endpoint string, read
 	watchers.Wait()
 }
 
-// Ready is the number of nodes that were ready when they were asked last.
+// Ready returns the number of nodes that passed their latest readiness check.
 func (b *Balancer) Ready() (ready int) {
 	for _, n := range b.nodes {
 		if n.ready.Load() {
@@ -175,25 +172,25 @@ func (n *node) ask(ctx context.Context, client *http.Client) bool {
 	return response.Body.Close() == nil && response.StatusCode == http.StatusOK
 }
 
-// turns sends each request to the node whose turn it is.
+// turns is an http.RoundTripper that distributes requests over the nodes in round-robin order.
 type turns struct {
 	balancer     *Balancer
 	transport    http.RoundTripper
-	takesUnready bool // as a last resort
+	takesUnready bool // fall back to nodes that are not ready as a last resort
 }
 
-// RoundTrip implements http.RoundTripper. A node that accepts no connection is
-// passed over: it has seen nothing of the request.
+// RoundTrip implements http.RoundTripper. It skips a node that does not accept the connection, which is safe because
+// that node has seen no part of the request.
 func (t *turns) RoundTrip(r *http.Request) (*http.Response, error) {
 	var body []byte
 	if r.Body != nil {
 		var err error
-		if body, err = io.ReadAll(r.Body); err != nil { // a try that fails uses it up
+		if body, err = io.ReadAll(r.Body); err != nil { // buffered, because a failed attempt consumes the body
 			return nil, err
 		}
 	}
 	response, err := t.try(r, body, func(n *node) bool { return n.ready.Load() })
-	if errors.Is(err, errNone) { // this machine may have stood still while it waited for their answers
+	if errors.Is(err, errNone) { // recheck: a pause of this machine may have timed out the readiness checks
 		response, err = t.try(r, body, func(n *node) bool { return n.ask(r.Context(), t.balancer.looks) })
 	}
 	if t.takesUnready && isDialError(err) {

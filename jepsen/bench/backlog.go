@@ -17,26 +17,24 @@ import (
 )
 
 const (
-	// referenceMessages are in the queue that a larger backlog is compared with.
+	// referenceMessages is the size of the small queue that a large backlog is compared with.
 	referenceMessages = 100_000
-	// backlogTurns is how often the backlog and the reference take turns.
+	// backlogTurns is how many times the backlog and the reference queue are each measured, alternately.
 	backlogTurns = 3
 
-	// While a backlog is halved, the messages that stay are hidden for hiddenFor
-	// seconds, so that the others come first; hiddenLimit is how many may be
-	// hidden at a time.
+	// While a backlog is halved, the messages that are kept stay invisible for hiddenFor seconds, so that the remaining
+	// ones are received first. hiddenLimit is the node's limit on in-flight messages.
 	hiddenFor   = 5
 	hiddenLimit = 1_000_000
 )
 
-// backlogForm is one way in which a backlog comes and goes.
+// backlogForm is a benchmark scenario: how a backlog is built and how it is removed.
 type backlogForm struct {
 	name  string
-	half  bool // every second message is received and deleted
-	empty call // how what is left of it goes
+	half  bool // receive and delete every second message after filling the queue
+	empty call // the call that removes the rest of the backlog
 }
 
-// backlogForms returns all forms.
 func backlogForms() []backlogForm {
 	return []backlogForm{
 		{name: "all", empty: callPurgeQueue},
@@ -45,11 +43,10 @@ func backlogForms() []backlogForm {
 	}
 }
 
-// Backlog starts a node for each form, fills a queue with so many messages,
-// restarts the node and measures how the messages are received from then on, by
-// turns with receives of a queue that is small. Then the rest of the backlog is
-// purged, deleted with its queue, or expires, while another queue is watched. o
-// has no endpoints.
+// Backlog benchmarks a large backlog. For each scenario it starts a node, fills a queue with the given number of
+// messages, restarts the node, and measures receive throughput alternately on that queue and on a small one. It then
+// removes the rest of the backlog by a purge, queue deletion or expiry, while measuring the latency of another queue. o
+// must have no endpoints.
 func Backlog(ctx context.Context, o Options, messages int, out io.Writer) (BacklogReport, error) {
 	if !hasProc {
 		return BacklogReport{}, errNoProc
@@ -84,7 +81,7 @@ func Backlog(ctx context.Context, o Options, messages int, out io.Writer) (Backl
 	return report, nil
 }
 
-// backlog is one run.
+// backlog runs one backlog scenario on a new node.
 func (o Options) backlog(ctx context.Context, messages int, form backlogForm) (run BacklogRun, err error) {
 	run.Backlog, run.Reference = form.name, min(messages, referenceMessages)
 	flags := append([]string{"--inflight-limit", strconv.Itoa(hiddenLimit)}, o.Flags...)
@@ -129,7 +126,7 @@ func (o Options) backlog(ctx context.Context, messages int, form backlogForm) (r
 	return run, nil
 }
 
-// fill fills the queue, and then deletes every second message, if half.
+// fill fills the queue and, if half is set, then deletes every second message.
 func (r *BacklogRun) fill(ctx context.Context, t *target, o Options, messages int, half bool) error {
 	start := time.Now()
 	if err := fill(ctx, t, o, int64(messages)); err != nil {
@@ -150,10 +147,10 @@ func (r *BacklogRun) fill(ctx context.Context, t *target, o Options, messages in
 	return nil
 }
 
-// halve receives all messages and deletes so many by their handles: every second
-// one of those that each connection has sent.
+// halve receives all messages and deletes those with an odd stamp, which is every second message that each connection
+// sent. odd is the number of messages to delete.
 func halve(ctx context.Context, t *target, o Options, odd int64) error {
-	o.Duration = fillTimeout // of the connections
+	o.Duration = fillTimeout // sets the deadline of the connections
 	workers := newWorkers(t, phaseDrain, o)
 	defer closeAll(workers)
 	var left atomic.Int64
@@ -173,8 +170,8 @@ func halve(ctx context.Context, t *target, o Options, odd int64) error {
 	return ctx.Err()
 }
 
-// restart stops the node, has the kernel forget its files, and returns how long
-// the node then took from its start to ready, in milliseconds.
+// restart stops the node, evicts its files from the page cache, and starts it again. It returns the milliseconds from
+// start to readiness.
 func restart(ctx context.Context, node *fault.Node) (float64, error) {
 	stopping, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
@@ -191,7 +188,7 @@ func restart(ctx context.Context, node *fault.Node) (float64, error) {
 	return milliseconds(time.Since(start)), nil
 }
 
-// takeTurns drains the backlog and queues with few messages by turns.
+// takeTurns alternately measures the drain rate of the backlog and of a new, small reference queue.
 func (r *BacklogRun) takeTurns(ctx context.Context, t *target, o Options) error {
 	var backlog, reference measurement
 	for range backlogTurns {
@@ -227,7 +224,7 @@ func (r *BacklogRun) takeTurns(ctx context.Context, t *target, o Options) error 
 	return nil
 }
 
-// drain receives and deletes until the duration is over or nothing is left.
+// drain receives and deletes messages until o.Duration has elapsed or the queue is empty.
 func drain(ctx context.Context, t *target, o Options) (*measurement, error) {
 	return timed(ctx, t, phaseDrain, o), ctx.Err()
 }

@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// What a node with a backlog must reach.
+// Performance targets for a node with a large backlog.
 const (
-	backlogMemory = 1 << 30 // bytes
+	backlogMemory = 1 << 30 // peak memory, in bytes
 	backlogRatio  = 0.8
 	backlogReady  = 10 * time.Second
-	backlogWait   = 50 * time.Millisecond // of a snapshot, and of another queue's call
+	backlogWait   = 50 * time.Millisecond // longest snapshot pause, and longest call to another queue
 	backlogSpace  = 5 * time.Minute
 )
 
-// BacklogReport is what Backlog measured.
+// BacklogReport holds the results of Backlog.
 type BacklogReport struct {
 	Version  string       `json:"version"`
 	Host     Host         `json:"host"`
@@ -24,44 +24,43 @@ type BacklogReport struct {
 	Runs     []BacklogRun `json:"runs"`
 }
 
-// BacklogRun is one backlog: filled, the node restarted, drained from the
-// oldest message for a while, and then let go as a whole.
+// BacklogRun holds the results of one scenario. The queue is filled, the node is restarted, the oldest messages are
+// drained for a while, and the rest is removed at once.
 type BacklogRun struct {
-	Backlog       string   `json:"backlog"`           // all; half: every second message was received and deleted; expiring
+	Backlog       string   `json:"backlog"`           // scenario: "all", "half" (every second message deleted) or "expiring"
 	FillRate      float64  `json:"fill_rate"`         // messages per second
-	HalveRate     float64  `json:"halve_rate"`        // messages deleted per second; 0 without
-	FillMemory    int64    `json:"fill_rss_bytes"`    // the most while it was filled and halved
-	Pause         float64  `json:"snapshot_pause_ms"` // the longest for which a snapshot kept commands waiting
-	Files         int      `json:"segments"`          // after the restart
-	FileBytes     int64    `json:"segment_bytes"`     // the same
-	Ready         float64  `json:"ready_ms"`          // of the restart
-	ReadyCPU      float64  `json:"ready_cpu_ms"`      // processor time of that
-	Rate          float64  `json:"rate"`              // received and deleted, messages per second
-	Reference     int      `json:"reference"`         // messages of the queue that it is compared with
-	ReferenceRate float64  `json:"reference_rate"`    // of that queue, as Rate
-	Ratio         float64  `json:"ratio"`             // of the two
-	ReadBytes     int64    `json:"read_bytes"`        // from the disk, in the turns of the backlog
-	DrainMemory   int64    `json:"drain_rss_bytes"`   // the most from the restart on
+	HalveRate     float64  `json:"halve_rate"`        // messages deleted per second while halving; 0 in other scenarios
+	FillMemory    int64    `json:"fill_rss_bytes"`    // peak memory while filling and halving
+	Pause         float64  `json:"snapshot_pause_ms"` // longest time that a snapshot blocked commands
+	Files         int      `json:"segments"`          // number of segment files after the restart
+	FileBytes     int64    `json:"segment_bytes"`     // total size of the segment files after the restart
+	Ready         float64  `json:"ready_ms"`          // time from restart to readiness
+	ReadyCPU      float64  `json:"ready_cpu_ms"`      // CPU time from restart to readiness
+	Rate          float64  `json:"rate"`              // backlog messages received and deleted per second
+	Reference     int      `json:"reference"`         // number of messages in the small reference queue
+	ReferenceRate float64  `json:"reference_rate"`    // reference queue messages received and deleted per second
+	Ratio         float64  `json:"ratio"`             // Rate divided by ReferenceRate
+	ReadBytes     int64    `json:"read_bytes"`        // bytes read from disk while draining the backlog
+	DrainMemory   int64    `json:"drain_rss_bytes"`   // peak memory since the restart
 	Emptied       Emptying `json:"emptied"`
-	Met           bool     `json:"met"` // all aims
+	Met           bool     `json:"met"` // whether all performance targets were met
 }
 
-// Emptying is how what was left of a backlog was let go, and what that did to
-// the calls of another queue.
+// Emptying describes how the rest of a backlog was removed, and how that affected the latency of another queue.
 type Emptying struct {
-	By       string  `json:"by"`                // the action
-	Answer   float64 `json:"answer_ms"`         // of that action
-	AloneP99 float64 `json:"others_p99_ms"`     // of the other queue's calls before
-	AloneMax float64 `json:"others_max_ms"`     // the same
-	P99      float64 `json:"meanwhile_p99_ms"`  // of the other queue's calls until the space was back
-	Max      float64 `json:"meanwhile_max_ms"`  // the same
-	Space    float64 `json:"space_back_s"`      // until nine tenths of the segments' bytes were free
-	Bytes    int64   `json:"space_back_bytes"`  // how many that were
-	Left     int64   `json:"space_kept_bytes"`  // what the segments have then
-	Pause    float64 `json:"snapshot_pause_ms"` // as in BacklogRun, meanwhile
+	By       string  `json:"by"`                // API action that removed the backlog
+	Answer   float64 `json:"answer_ms"`         // response time of the action in By
+	AloneP99 float64 `json:"others_p99_ms"`     // p99 latency of the other queue before the removal
+	AloneMax float64 `json:"others_max_ms"`     // maximum latency of the other queue before the removal
+	P99      float64 `json:"meanwhile_p99_ms"`  // p99 latency of the other queue until the space was freed
+	Max      float64 `json:"meanwhile_max_ms"`  // maximum latency of the other queue until the space was freed
+	Space    float64 `json:"space_back_s"`      // seconds until 90% of the segment bytes were freed
+	Bytes    int64   `json:"space_back_bytes"`  // segment bytes freed
+	Left     int64   `json:"space_kept_bytes"`  // segment bytes remaining afterwards
+	Pause    float64 `json:"snapshot_pause_ms"` // longest time that a snapshot blocked commands during the removal
 }
 
-// judge sets the run against the aims.
+// judge sets r.Met by comparing the results with the performance targets.
 func (r *BacklogRun) judge() {
 	wait := milliseconds(backlogWait)
 	r.Met = r.FillMemory < backlogMemory && r.DrainMemory < backlogMemory && r.Ratio >= backlogRatio &&

@@ -19,36 +19,35 @@ import (
 )
 
 const (
-	// capacityGroups is how many groups the messages of the FIFO queue are in, unless
-	// Options.Groups says it.
+	// capacityGroups is the number of message groups in the FIFO queue, unless Options.Groups is set.
 	capacityGroups = 1000
 
-	// messagesPerQueue makes a number of queues of one of messages: they are created one by one.
+	// messagesPerQueue divides the message count to give the number of queues, which are created one at a time.
 	messagesPerQueue = 200
 
 	// longestVisibility is the longest visibility timeout, in seconds.
 	longestVisibility = 12 * 60 * 60
 
-	// settleLook is how often a node is asked whether its snapshot has everything.
+	// settleLook is the polling interval while waiting for a snapshot to cover all applied entries.
 	settleLook = 100 * time.Millisecond
 )
 
-// CapacityReport is what Capacity measured.
+// CapacityReport holds the results of Capacity.
 type CapacityReport struct {
 	Version string `json:"version"`
 	Body    int    `json:"body"`
 	Costs   []Cost `json:"costs"`
 }
 
-// Cost is what one more thing of a kind takes on every node, in bytes.
+// Cost is the memory and disk space, in bytes, that one more message or queue takes on every node.
 type Cost struct {
 	Kind   string  `json:"kind"`
-	Count  int     `json:"count"`        // that it is the average of
-	Memory float64 `json:"memory_bytes"` // of the live heap, which --memory limits
-	Disk   float64 `json:"disk_bytes"`   // of bodies and snapshots; the log has bounds of its own
+	Count  int     `json:"count"`        // number of items that the costs are averaged over
+	Memory float64 `json:"memory_bytes"` // live heap, which --memory limits
+	Disk   float64 `json:"disk_bytes"`   // bodies and snapshots; the Raft log is bounded separately
 }
 
-// stock is a kind of thing that a node holds.
+// stock is a kind of item that a node stores, such as waiting messages or empty queues, and how to add such items.
 type stock struct {
 	kind   string
 	count  int
@@ -56,9 +55,9 @@ type stock struct {
 	add    func(ctx context.Context, t *target, o Options, count int64) error
 }
 
-// Capacity measures how much a GiB of memory and of disk holds. For each kind of thing it
-// starts a node and adds so many twice. Only the second time counts: the first fills the
-// buffers and caches that do not grow with the state. o has no endpoints.
+// Capacity measures how many items fit in a GiB of memory and of disk. For each kind of item it starts a node and adds
+// the same number twice. Only the second addition is measured, because the first also fills the buffers and caches that
+// do not grow with the state. o must have no endpoints.
 func Capacity(ctx context.Context, o Options, messages int, out io.Writer) (CapacityReport, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -107,7 +106,7 @@ func perGiB(each float64) string {
 
 func (s stock) measure(ctx context.Context, o Options) (_ Cost, err error) {
 	o.Groups = s.groups
-	// With a snapshot after every change no body stays in memory.
+	// Taking a snapshot after every change keeps message bodies out of memory.
 	flags := []string{"--inflight-limit", strconv.Itoa(hiddenLimit), "--test-mode", "--test-snapshot-entries", "1"}
 	node, stop, err := Serve(ctx, o.Binary, append(flags, o.Flags...)...)
 	if err != nil {
@@ -120,7 +119,7 @@ func (s stock) measure(ctx context.Context, o Options) (_ Cost, err error) {
 	}
 	var memory, disk [2]int64
 	for i := range 2 {
-		if _, err := t.createQueues(ctx, o); err != nil { // anew, since the deduplication ids repeat
+		if _, err := t.createQueues(ctx, o); err != nil { // a new queue each time, because deduplication IDs repeat
 			return Cost{}, err
 		}
 		if err := s.add(ctx, t, o, int64(s.count)); err != nil {
@@ -137,12 +136,12 @@ func (s stock) measure(ctx context.Context, o Options) (_ Cost, err error) {
 	return Cost{Kind: s.kind, Count: s.count, Memory: each(memory), Disk: each(disk)}, nil
 }
 
-// fillAndReceive sends so many messages and leaves them in flight.
+// fillAndReceive sends the given number of messages, receives them, and leaves them in flight.
 func fillAndReceive(ctx context.Context, t *target, o Options, messages int64) error {
 	if err := fill(ctx, t, o, messages); err != nil {
 		return err
 	}
-	o.Duration = fillTimeout // of the connections
+	o.Duration = fillTimeout // sets the deadline of the connections
 	workers := newWorkers(t, phaseDrain, o)
 	defer closeAll(workers)
 	var group sync.WaitGroup
@@ -165,7 +164,7 @@ func fillAndReceive(ctx context.Context, t *target, o Options, messages int64) e
 }
 
 func addQueues(ctx context.Context, t *target, o Options, queues int64) error {
-	const atOnce = 500 // within the deadline of createQueues
+	const atOnce = 500 // few enough to finish within the deadline of createQueues
 	for ; queues > 0; queues -= atOnce {
 		o.Queues = int(min(queues, atOnce))
 		if _, err := t.createQueues(ctx, o); err != nil {
@@ -175,7 +174,7 @@ func addQueues(ctx context.Context, t *target, o Options, queues int64) error {
 	return nil
 }
 
-// settledBytes waits until a snapshot has everything, and returns the size of bodies and snapshots.
+// settledBytes waits until a snapshot covers all applied entries, and returns the disk size of bodies and snapshots.
 func settledBytes(ctx context.Context, node *fault.Node) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, fillTimeout)
 	defer cancel()
@@ -196,7 +195,7 @@ func settledBytes(ctx context.Context, node *fault.Node) (int64, error) {
 		if err == nil && !info.IsDir() {
 			size += info.Size()
 		}
-		if errors.Is(err, fs.ErrNotExist) { // an older one, being removed
+		if errors.Is(err, fs.ErrNotExist) { // an older snapshot is being removed
 			return nil
 		}
 		return err
@@ -204,7 +203,7 @@ func settledBytes(ctx context.Context, node *fault.Node) (int64, error) {
 	return size, err
 }
 
-// liveHeap is what is left of a node's heap after two collections: pools outlive one.
+// liveHeap returns a node's heap size after two garbage collections, because sync.Pool contents survive the first.
 func liveHeap(ctx context.Context, node *fault.Node) (int64, error) {
 	if _, err := collectGarbage(ctx, node); err != nil {
 		return 0, err
@@ -212,7 +211,7 @@ func liveHeap(ctx context.Context, node *fault.Node) (int64, error) {
 	return collectGarbage(ctx, node)
 }
 
-// collectGarbage returns the size of the heap afterwards.
+// collectGarbage triggers a garbage collection on the node, and returns the resulting heap size.
 func collectGarbage(ctx context.Context, node *fault.Node) (_ int64, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, node.Admin()+"/debug/pprof/heap?gc=1&debug=1", nil)
 	if err != nil {

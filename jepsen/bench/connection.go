@@ -11,21 +11,21 @@ import (
 	"time"
 )
 
-// errResponse says that the other side does not speak the part of HTTP/1.1 that
-// this client knows: answers with a Content-Length.
+// errResponse reports a response outside the subset of HTTP/1.1 that this client supports, which requires a
+// Content-Length.
 var errResponse = errors.New("malformed response")
 
-// maxResponse bounds the answers that are accepted, in bytes.
+// maxResponse is the maximum size of a response, in bytes.
 const maxResponse = 16 << 20
 
 // client sends requests to one endpoint, one at a time.
 type client interface {
-	// roundTrip sends a request, which is a whole HTTP/1.1 message, and returns status
-	// and body of the answer. The body is valid until the next request.
+	// roundTrip sends request, a complete HTTP/1.1 message, and returns the status and body of the response. The body
+	// is valid until the next request.
 	roundTrip(ctx context.Context, request []byte) (status int, body []byte, err error)
-	// until has every request fail that has no answer by then.
+	// until sets a deadline, after which every request without a response fails.
 	until(deadline time.Time)
-	// close ends the connection; the next request dials anew.
+	// close closes the connection. The next request dials again.
 	close()
 }
 
@@ -36,14 +36,14 @@ func newClient(name string, endpoint endpoint) client {
 	return newConnection(endpoint)
 }
 
-// connection is the client Raw: a keep-alive HTTP/1.1 connection with one request at a time. It
-// dials when it is first used and again after it broke.
+// connection implements the Raw client: a keep-alive HTTP/1.1 connection with one request in flight at a time. It dials
+// on first use, and again after a failure.
 type connection struct {
 	endpoint endpoint
-	deadline time.Time // of every read and write; zero for none
+	deadline time.Time // applies to every read and write; zero means no deadline
 	conn     net.Conn
 	buffer   []byte
-	head     []byte // of the last answer: status line and headers
+	head     []byte // status line and headers of the last response
 }
 
 func newConnection(endpoint endpoint) *connection {
@@ -68,7 +68,7 @@ func (c *connection) dial(ctx context.Context) error {
 	return nil
 }
 
-// until implements client, for a connection that has not been used.
+// until implements client. It must be called before the connection is first used.
 func (c *connection) until(deadline time.Time) { c.deadline = deadline }
 
 // close implements client.
@@ -102,8 +102,7 @@ func (c *connection) roundTrip(ctx context.Context, request []byte) (status int,
 	return status, body, err
 }
 
-// readResponse reads one answer. last says that the other side closes the
-// connection after it.
+// readResponse reads one response. last reports whether the server closes the connection after it.
 func (c *connection) readResponse() (status int, body []byte, last bool, err error) {
 	filled, headEnd := 0, -1
 	for headEnd < 0 {
@@ -136,8 +135,7 @@ func (c *connection) readResponse() (status int, body []byte, last bool, err err
 	return status, c.buffer[headEnd:end], last, nil
 }
 
-// read reads once into the buffer from filled on, and makes it larger if it is
-// full.
+// read does one read into the buffer at offset filled, growing the buffer first if it is full.
 func (c *connection) read(filled int) (int, error) {
 	if filled == len(c.buffer) {
 		if filled >= maxResponse {
@@ -155,7 +153,7 @@ func (c *connection) read(filled int) (int, error) {
 	return n, nil
 }
 
-// parseHead returns what matters of a status line and headers.
+// parseHead returns the status code and Content-Length of a response. last reports a "Connection: close" header.
 func parseHead(head []byte) (status, length int, last bool, err error) {
 	const statusAt = len("HTTP/1.1 ")
 	if len(head) < statusAt+3 || !bytes.HasPrefix(head, []byte("HTTP/1.1 ")) {
@@ -188,8 +186,8 @@ func parseHead(head []byte) (status, length int, last bool, err error) {
 	return status, length, last, nil
 }
 
-// header returns the value of the line that b begins with, if it is the header
-// of the given name, which is in lower case and ends in a colon.
+// header returns the value of the first line of b if that line is the named header. name must be in lower case and end
+// in a colon.
 func header(b []byte, name string) ([]byte, bool) {
 	if len(b) < len(name) || !bytes.EqualFold(b[:len(name)], []byte(name)) {
 		return nil, false

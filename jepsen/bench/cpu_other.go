@@ -4,5 +4,5 @@ package bench
 
 import "time"
 
-// ownCPU is not known here.
+// ownCPU returns 0, because the CPU time of this process is not available on this platform.
 func ownCPU() time.Duration { return 0 }

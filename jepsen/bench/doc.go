@@ -1,25 +1,31 @@
-// Package bench measures a broker over HTTP, alone or against its floor.
+// Package bench benchmarks a broker over HTTP, either alone or against an echo server as the baseline (the "floor").
 //
-// The load comes from one goroutine per connection. On a small machine the load and
-// the broker share the cores, so what the client costs is part of every ratio: by
-// default it is Go's net/http, whose cost is near that of an SDK, and which the
-// aims are meant for; Raw is a small client of its own that writes request bytes
-// built before the clock starts, for those who want to see more of the broker.
+// The load generator runs one goroutine per connection. On a small machine it shares the cores with the broker, so the
+// client's cost is part of every ratio. The default client is Go's net/http, which costs about as much as an SDK and
+// which the performance targets assume. Raw is a minimal client that writes requests built before the measurement
+// starts, so its results reflect more of the broker's own cost.
 //
-// The floor is an echo server, a process of its own, that reads the very same
-// requests and answers each with a copy of the broker's own answer. It costs
-// what HTTP costs. Floor and broker run by turns, and the median of the ratios
-// tells how much of what the machine can do the broker gives.
+// The echo server is a separate process that reads the same requests and returns a copy of the broker's response to
+// each, so it has only the cost of HTTP. The echo server and the broker are measured alternately, and the median ratio
+// of their throughputs shows how close the broker comes to the machine's limit.
 //
-// Phases: send (SendMessage, or SendMessageBatch with --batch), batch (the same
-// ten at a time), drain (ReceiveMessage × 10 and DeleteMessageBatch on a filled
-// queue), cycle (send, receive and delete one), trip (from the call of a send to
-// the answer of a long poll) and wake (from the answer of a send to the answer
-// of a parked long poll); and, when they are asked for, publish (Publish to a topic
-// with all queues), deliver (drain, of queues that a topic filled), post (deliveries
-// to HTTP subscriptions, whose endpoint is this process), attributes
-// (GetQueueAttributes, all of them) and list (ListQueues).
+// The default phases are:
 //
-// Scale compares two nodes of its own, of which one has ten times the queues,
-// connections, backlog, groups or bytes of a body.
+//   - send: SendMessage, or SendMessageBatch with --batch
+//   - batch: SendMessageBatch with ten messages
+//   - drain: ReceiveMessage for ten messages and DeleteMessageBatch, on a preloaded queue
+//   - cycle: send, receive and delete one message
+//   - trip: latency from the start of a send to the response of a long poll
+//   - wake: latency from the response of a send to the response of a waiting long poll
+//
+// These phases run only on request:
+//
+//   - publish: Publish to a topic to which all queues are subscribed
+//   - deliver: like drain, on queues that were filled through a topic
+//   - post: deliveries to HTTP subscriptions whose endpoint is this process
+//   - attributes: GetQueueAttributes for all attributes
+//   - list: ListQueues
+//
+// Scale starts and compares two nodes, one with ten times the other's queues, connections, backlog, groups or body
+// size.
 package bench

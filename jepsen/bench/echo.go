@@ -15,24 +15,23 @@ import (
 // EchoCommand is the hidden subcommand of holdfast that calls Echo.
 const EchoCommand = "bench-echo"
 
-// echoResponse is what the echo server says to one call.
+// echoResponse is the echo server's canned response to one kind of call.
 type echoResponse struct {
 	contentType []byte
 	headers     [][2][]byte
 	body        []byte
 }
 
-// echoServer answers each call with what it was told to.
+// echoServer returns a preconfigured response for each kind of call.
 type echoServer struct {
 	responses [calls]atomic.Pointer[echoResponse]
 }
 
-// Echo serves the floor on a free port of the loopback until ctx ends. The first
-// line on out is {"api":"http://HOST:PORT"}.
+// Echo runs the echo server on a free loopback port until ctx is done. The first line that it writes to out is
+// {"api":"http://HOST:PORT"}.
 //
-// PUT /X with an HTTP answer, headers and body, as the body of the request sets
-// what is answered to call X, a letter. Every other request is a call, whose letter
-// is the last byte of its User-Agent.
+// Each kind of call is identified by a letter. PUT /X sets the response for letter X; its body is a complete HTTP
+// response with headers. Any other request gets the response for the letter in the last byte of its User-Agent.
 func Echo(ctx context.Context, out io.Writer) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -73,7 +72,7 @@ func (e *echoServer) handle(ctx *fasthttp.RequestCtx) {
 	ctx.Response.SetBodyRaw(a.body)
 }
 
-// learn takes the answer to a call.
+// learn handles a PUT request, which sets the response for one kind of call.
 func (e *echoServer) learn(ctx *fasthttp.RequestCtx) {
 	path := ctx.Path()
 	head, body, ok := bytes.Cut(ctx.PostBody(), []byte("\r\n\r\n"))
@@ -89,7 +88,7 @@ func (e *echoServer) learn(ctx *fasthttp.RequestCtx) {
 		case bytes.EqualFold(name, []byte("Content-Type")):
 			a.contentType = bytes.Clone(value)
 		case bytes.EqualFold(name, []byte("Content-Length")), bytes.EqualFold(name, []byte("Date")), bytes.EqualFold(name, []byte("Connection")):
-			// the server writes its own
+			// Skip these headers, because the HTTP server sets them itself.
 		default:
 			a.headers = append(a.headers, [2][]byte{bytes.Clone(name), bytes.Clone(value)})
 		}

@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	// spaceLook is how often the size of the segments is looked at.
+	// spaceLook is the interval at which the size of the segment files is polled.
 	spaceLook = 100 * time.Millisecond
 	// spaceTimeout bounds the wait for free space: a node takes a snapshot after
 	// ten minutes at the latest.
 	spaceTimeout = 12 * time.Minute
 )
 
-// empty lets go of all messages of the target's queue with one call, and watches
-// another queue until the space is back, and for a while before.
+// empty removes all messages of the target's queue with call c. It measures the latency of another queue for a while
+// beforehand, and then until the disk space is freed.
 func (r *BacklogRun) empty(ctx context.Context, t *target, node *fault.Node, o Options, c call) error {
 	e := &r.Emptied
 	e.By = actions[c]
@@ -70,10 +70,10 @@ func (r *BacklogRun) empty(ctx context.Context, t *target, node *fault.Node, o O
 	return nil
 }
 
-// probe works on a queue while f runs, and returns the latencies of its calls and
-// how long f took.
+// probe sends, receives and deletes messages while f runs. It returns the latencies of those calls and the run time of
+// f.
 func probe(ctx context.Context, t *target, o Options, f func() error) (*histogram, time.Duration, error) {
-	o.Batch, o.Duration = 1, spaceTimeout // of the connection
+	o.Batch, o.Duration = 1, spaceTimeout // Duration sets the deadline of the connection
 	w := newWorker(t, 0, o)
 	w.conn.until(time.Now().Add(o.Duration + timeout))
 	defer w.conn.close()
@@ -91,7 +91,7 @@ func probe(ctx context.Context, t *target, o Options, f func() error) (*histogra
 	return &w.latency, took, errors.Join(err, w.first)
 }
 
-// call does one call on the target's first queue, and returns how long it took.
+// call makes one API call on the target's first queue, and returns its latency.
 func (t *target) call(ctx context.Context, o Options, c call) (time.Duration, error) {
 	conn := newConnection(t.endpoints[0])
 	conn.until(time.Now().Add(time.Minute))
@@ -109,8 +109,7 @@ func (t *target) call(ctx context.Context, o Options, c call) (time.Duration, er
 	return time.Since(start), nil
 }
 
-// awaitSpace waits until the files in a folder have at most so many bytes, and
-// returns how many they have.
+// awaitSpace waits until the files in dir total at most limit bytes, and returns their total size.
 func awaitSpace(ctx context.Context, dir string, limit int64) (int64, error) {
 	for end := time.Now().Add(spaceTimeout); ; {
 		size, err := bytesIn(dir)
@@ -126,7 +125,7 @@ func awaitSpace(ctx context.Context, dir string, limit int64) (int64, error) {
 	}
 }
 
-// bytesIn is the size of the files in a folder. Some may go meanwhile.
+// bytesIn returns the total size of the files in dir, skipping files that are deleted concurrently.
 func bytesIn(dir string) (size int64, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

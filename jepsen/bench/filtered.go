@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// The phases of NewLoad that send the same document to one queue, through equivalent filters.
+// These NewLoad phases send the same JSON document to one queue through equivalent EventBridge and SNS filters.
 const (
 	phasePutEvents       = "put-events"
 	phaseFilteredPublish = "filtered-publish"
@@ -24,7 +24,7 @@ const (
 // eventsJSON is the protocol of EventBridge.
 const eventsJSON = "json-1.1"
 
-// A document is documentStart, a stamp with padding, and documentEnd.
+// Each JSON document consists of documentStart, a stamp (a hex counter) with padding, and documentEnd.
 const (
 	documentStart = `{"kind":"order","total":125.5,"currency":"EUR","customer":{"id":4711,"name":"Ada","country":"DE"},` +
 		`"items":[{"sku":"A-1","count":2},{"sku":"B-2","count":1}],"note":"`
@@ -71,7 +71,8 @@ func newFilteredLoad(ctx context.Context, o Options, phase string) (Load, error)
 	return load, nil
 }
 
-// checkDelivery is needed because both actions also succeed when they deliver nothing.
+// checkDelivery verifies that a message reaches the queue, because PutEvents and Publish also succeed if nothing
+// matches.
 func (w *worker) checkDelivery(ctx context.Context) error {
 	w.shape.wait = 20 // seconds
 	w.shape.fill(w.requests[callReceive], callReceive)
@@ -102,14 +103,14 @@ func putEvents(host string, padded int) *request {
 		text(escape(documentStart)).message(padded).text(escape(documentEnd) + `"}]}`)
 }
 
-// createRule adds a rule to the default bus, with the queue as its target, and returns what deletes it.
+// createRule adds a rule to the default bus, with the queue as its target. cleanup deletes the rule.
 func (t *target) createRule(ctx context.Context) (cleanup func(), err error) {
 	name := path.Base(t.queues[0])
 	response, err := t.callEvents(ctx, "PutRule", `{"Name":"`+name+`","EventPattern":`+strconv.Quote(eventPattern)+`}`)
 	if err != nil {
 		return nil, err
 	}
-	cleanup = func() { // a rule that stays does no harm
+	cleanup = func() { // errors are ignored, because a leftover rule is harmless
 		_, _ = t.callEvents(ctx, "RemoveTargets", `{"Rule":"`+name+`","Ids":["queue"]}`)
 		_, _ = t.callEvents(ctx, "DeleteRule", `{"Name":"`+name+`"}`)
 	}

@@ -14,8 +14,7 @@ import (
 	"time"
 )
 
-// floorCalls returns the calls that a phase makes; none for a phase without a
-// floor.
+// floorCalls returns the calls that a phase makes, or nil if the phase is not compared with the echo server.
 func floorCalls(phase string, o Options) []call {
 	switch phase {
 	case phaseSend:
@@ -33,16 +32,16 @@ func floorCalls(phase string, o Options) []call {
 	case phasePublish:
 		return []call{callPublish}
 	}
-	return nil // what the others measure is mostly waiting
+	return nil // the other phases mostly measure waiting time
 }
 
-// floor is a running echo server.
+// floor is a running echo server, the baseline that the broker is compared with.
 type floor struct {
 	target *target
 	cmd    *exec.Cmd
 }
 
-// startFloor runs the echo server, a process of its own.
+// startFloor starts the echo server as a separate process.
 func startFloor(ctx context.Context, binary string) (*floor, error) {
 	cmd := exec.CommandContext(ctx, binary, EchoCommand)
 	cmd.Stderr = os.Stderr
@@ -65,20 +64,19 @@ func startFloor(ctx context.Context, binary string) (*floor, error) {
 	return &floor{target: t, cmd: cmd}, nil
 }
 
-// stopProcess ends a process that has nothing to lose.
+// stopProcess kills a process that needs no graceful shutdown, and waits for it.
 func stopProcess(cmd *exec.Cmd) error {
 	if err := cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return fmt.Errorf("stop process: %w", err)
 	}
-	_ = cmd.Wait() // it was killed: its exit code says nothing
+	_ = cmd.Wait() // the exit code of a killed process is meaningless
 	return nil
 }
 
 func (f *floor) stop() error { return stopProcess(f.cmd) }
 
-// learn makes each call of a phase once at the broker and gives the answers to
-// the echo server. The queue URLs are taken over, so that the requests are the
-// same.
+// learn makes each call of a phase once on the broker, and loads the responses into the echo server. It also copies the
+// broker's queue URLs, so that both servers receive identical requests.
 func (f *floor) learn(ctx context.Context, product *target, phase string, o Options) error {
 	if phase == phaseBatch {
 		o.Batch = maxBatch
@@ -88,7 +86,7 @@ func (f *floor) learn(ctx context.Context, product *target, phase string, o Opti
 		return err
 	}
 	defer cleanup()
-	if phase == phasePublish { // deliver receives what is like any other message
+	if phase == phasePublish { // phase deliver needs no topic, because it receives ordinary messages
 		cleanup, err := product.createTopic(ctx, "")
 		if err != nil {
 			return err
@@ -97,12 +95,12 @@ func (f *floor) learn(ctx context.Context, product *target, phase string, o Opti
 	}
 	f.target.queues, f.target.topic = slices.Clone(product.queues), product.topic
 	f.target.endpoints[0].signer = product.endpoints[0].signer
-	raw := newConnection(product.endpoints[0]) // which has the head of an answer
+	raw := newConnection(product.endpoints[0]) // the Raw client exposes the response headers
 	raw.until(time.Now().Add(timeout))
 	defer raw.close()
 	w := newWorker(product, 0, o)
 	w.conn = raw
-	for range max(2*maxBatch/o.Batch, 1) { // something to receive, twice
+	for range max(2*maxBatch/o.Batch, 1) { // send enough messages for two batch receives
 		w.send(ctx, sendCall(o))
 	}
 	for _, c := range floorCalls(phase, o) {
@@ -117,7 +115,7 @@ func (f *floor) learn(ctx context.Context, product *target, phase string, o Opti
 	return nil
 }
 
-// sample makes a call once and returns the body of its answer.
+// sample makes a call once and returns the body of the response.
 func (w *worker) sample(ctx context.Context, c call) []byte {
 	bytesToSend := w.requests[c].bytes
 	if c == callDelete || c == callDeleteBatch {
@@ -135,7 +133,7 @@ func (w *worker) sample(ctx context.Context, c call) []byte {
 	return bytes.Clone(w.do(ctx, bytesToSend))
 }
 
-// teach sets the answer of the echo server to a call.
+// teach sets the response that the echo server returns for call c.
 func (f *floor) teach(ctx context.Context, c call, head, body []byte) error {
 	address := url.URL{Scheme: "http", Host: f.target.endpoints[0].Host, Path: fmt.Sprintf("/%c", firstCall+c)}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPut, address.String(), bytes.NewReader(slices.Concat(head, body)))

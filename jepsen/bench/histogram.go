@@ -6,10 +6,9 @@ import (
 )
 
 const (
-	// subBuckets is into how many equal parts each power of two is split: a
-	// value is known to 1.6 %.
+	// subBuckets is the number of equal buckets per power of two, which gives a precision of 1.6%.
 	subBuckets = 64
-	// powers covers nanoseconds up to 9 years.
+	// powers is the number of powers of two that the histogram covers: in nanoseconds, up to 9 years.
 	powers = 52
 )
 
@@ -20,7 +19,7 @@ type histogram struct {
 	buckets [powers * subBuckets]uint64
 }
 
-// record counts one latency; a negative one counts as zero.
+// record adds one latency. A negative latency counts as zero.
 func (h *histogram) record(d time.Duration) {
 	d = max(d, 0)
 	h.count++
@@ -28,8 +27,8 @@ func (h *histogram) record(d time.Duration) {
 	h.buckets[bucketOf(uint64(d))]++
 }
 
-// bucketOf returns the bucket of a value: values below subBuckets have one of
-// their own, above that each power of two has subBuckets.
+// bucketOf returns the bucket index of v. Each value below subBuckets has its own bucket. Above that, each power of two
+// is split into subBuckets buckets.
 func bucketOf(v uint64) int {
 	shift := bits.Len64(v / subBuckets)
 	if shift == 0 {
@@ -48,8 +47,7 @@ func upperBound(bucket int) time.Duration {
 	return time.Duration((bucket%subBuckets+subBuckets+1)<<(shift-1) - 1)
 }
 
-// quantile returns a value that the fraction q (0 to 1) of the latencies does
-// not exceed; 0 if there are none.
+// quantile returns an upper bound of the q-quantile (0 to 1) of the latencies, or 0 if the histogram is empty.
 func (h *histogram) quantile(q float64) time.Duration {
 	rank := uint64(q * float64(h.count))
 	var seen uint64

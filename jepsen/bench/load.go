@@ -6,22 +6,21 @@ import (
 	"time"
 )
 
-// Step does one piece of work on one connection, waits for its answers, and returns how
-// many messages it has moved.
+// Step performs one operation on one connection, waits for the responses, and returns the number of messages processed.
 type Step func(context.Context) (messages int, err error)
 
-// Load is a phase for a caller that keeps the time itself, as package turn does.
+// Load is a prepared benchmark phase for a caller that runs and times the steps itself, such as package turn.
 type Load struct {
-	Steps []Step // one for each connection
-	Close func() // ends the connections and deletes the queues
+	Steps []Step // one step per connection
+	Close func() // closes the connections and deletes the queues
 }
 
-// NewLoad prepares the phase send, batch or cycle on new queues at o.Endpoints; with
-// o.Floor, at an echo server that has learned their answers. The load may run for
-// o.Duration. With o.Signer a send is signed once and repeated, which costs the load nothing.
+// NewLoad prepares the phase send, batch or cycle on new queues at o.Endpoints. With o.Floor, the load instead goes to
+// an echo server that replays the broker's responses. The load may run for o.Duration. With o.Signer, one send request
+// is signed once and then reused, so that signing adds no client cost.
 //
-// The phases put-events and filtered-publish send JSON through a filter to one queue. They
-// support neither o.Floor nor o.Signer.
+// The phases put-events and filtered-publish send JSON through a filter to one queue. They support neither o.Floor nor
+// o.Signer.
 func NewLoad(ctx context.Context, o Options, phase string) (Load, error) {
 	if phase == phasePutEvents || phase == phaseFilteredPublish {
 		return newFilteredLoad(ctx, o, phase)
@@ -67,7 +66,7 @@ func (o Options) loadTarget(ctx context.Context, phase string) (t *target, clean
 	if err != nil {
 		return nil, nil, err
 	}
-	cleanup = func() { _ = f.stop() } // it ends with ctx at the latest
+	cleanup = func() { _ = f.stop() } // if this fails, the echo server is still killed when ctx is done
 	if err := f.learn(ctx, t, phase, o); err != nil {
 		cleanup()
 		return nil, nil, err
@@ -75,7 +74,7 @@ func (o Options) loadTarget(ctx context.Context, phase string) (t *target, clean
 	return f.target, cleanup, nil
 }
 
-// sendStep returns the step of a worker that sends to e.
+// sendStep returns a Step in which the worker sends one message or batch to endpoint e.
 func (w *worker) sendStep(e endpoint, o Options) (Step, error) {
 	c := sendCall(o)
 	if e.signer == nil {
@@ -96,7 +95,7 @@ func (w *worker) sendStep(e endpoint, o Options) (Step, error) {
 	}, nil
 }
 
-// cycleOnce sends a message, receives until it has one, and deletes that.
+// cycleOnce sends a message, polls until it receives a message, and deletes the received message.
 func (w *worker) cycleOnce(ctx context.Context) (int, error) {
 	w.send(ctx, callSend)
 	for w.first == nil && ctx.Err() == nil {

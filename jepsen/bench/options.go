@@ -11,16 +11,15 @@ import (
 // The protocols of SQS.
 const (
 	JSON  = "json"  // AWS JSON 1.0
-	Query = "query" // AWS Query, answered in XML
+	Query = "query" // AWS Query, with XML responses
 )
 
-// The clients that make the load.
+// The HTTP clients that can generate the load.
 const (
-	// Standard is Go's net/http, which builds each request anew and costs about what
-	// SDKs do. The aims of the project are meant with such a load.
+	// Standard is Go's net/http, which builds every request from scratch and costs about as much as an SDK. The
+	// project's performance targets assume this client.
 	Standard = "standard"
-	// Raw writes bytes that were built before, and leaves more of the machine to
-	// the broker, and still more to the echo server.
+	// Raw writes prebuilt request bytes. That leaves more CPU time for the broker, and even more for the echo server.
 	Raw = "raw"
 )
 
@@ -33,22 +32,22 @@ const (
 	phaseTrip  = "trip"
 	phaseWake  = "wake"
 
-	// Only when they are asked for: they need many subscriptions.
+	// These phases run only on request, because they need many subscriptions.
 	phasePublish = "publish"
 	phaseDeliver = "deliver"
 	phasePost    = "post"
 
-	// Likewise: they are questions, and move no message.
+	// These phases also run only on request. They are reads, and transfer no messages.
 	phaseAttributes = "attributes"
 	phaseList       = "list"
 )
 
-// Phases returns the names of all phases in the order in which they make sense.
+// Phases returns the names of the default phases, in the order in which they run.
 func Phases() []string {
 	return []string{phaseSend, phaseBatch, phaseDrain, phaseCycle, phaseTrip, phaseWake}
 }
 
-// The bounds of Options.
+// Limits on the values in Options.
 const (
 	maxConnections = 10_000
 	maxBatch       = 10      // entries of a SendMessageBatch
@@ -56,30 +55,28 @@ const (
 	minBody        = stampSize
 )
 
-// Options say what to measure. The zero value of each field stands for its
-// default.
+// Options configures a benchmark. A zero field selects the default.
 type Options struct {
-	// Endpoints are the URLs of the nodes to load; the connections are shared
-	// out among them. None: a node of Binary is started for the purpose, with its
-	// data in a temporary folder below the working directory.
+	// Endpoints are the URLs of the nodes to benchmark; the connections are spread over them. If it is empty, a node is
+	// started from Binary, with its data in a temporary directory under the working directory.
 	Endpoints   []string
-	Signer      Signer        // for Endpoints that verify signatures
+	Signer      Signer        // signs requests if the Endpoints verify signatures
 	Protocol    string        // JSON (default) or Query
 	Client      string        // Standard (default) or Raw
-	SDKHeaders  bool          // requests are marked as first attempts, as SDKs do
+	SDKHeaders  bool          // add the headers with which SDKs mark a first attempt
 	Connections int           // default 64; at most 10,000
-	Duration    time.Duration // of one measurement; default 5 s
+	Duration    time.Duration // length of one measurement; default 5 s
 	Body        int           // bytes of a message body, 16 to 1 MiB; default 1,024
-	Batch       int           // messages of a send, 1 (default) to 10
-	Queues      int           // default 1; each connection uses one
+	Batch       int           // messages per send, 1 (default) to 10
+	Queues      int           // number of queues, default 1; each connection uses one queue
 	Groups      int           // message groups; default 0, which means standard queues
 	Phases      []string      // default: all of Phases()
-	Backlogs    []string      // for Backlog: all, half, expiring; default all three
-	Floor       bool          // measure the echo server as well
-	Rounds      int           // pairs of floor and broker measurements with Floor; default 5
-	JSON        string        // file that gets the report as JSON; "" for none
-	Binary      string        // the holdfast binary, for the node and the echo server; default: this one
-	Flags       []string      // more flags for the node that is started
+	Backlogs    []string      // scenarios for Backlog: all, half, expiring; default all three
+	Floor       bool          // also measure the echo server, as a baseline
+	Rounds      int           // with Floor, pairs of echo server and broker measurements; default 5
+	JSON        string        // path of the JSON report; "" writes none
+	Binary      string        // holdfast binary for the node and the echo server; default: the running one
+	Flags       []string      // extra flags for the node that the benchmark starts
 	Version     string        // reported as "version"
 }
 
@@ -112,8 +109,7 @@ func setDefault[T comparable](field *T, value T) {
 	}
 }
 
-// Validate reports the first field with a value that is neither zero nor in
-// range.
+// Validate returns an error for the first field whose value is neither zero nor in range.
 func (o Options) Validate() error {
 	for _, e := range o.Endpoints {
 		u, err := url.Parse(e)

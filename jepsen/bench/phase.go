@@ -9,13 +9,12 @@ import (
 )
 
 const (
-	// timeout is how long an answer may take when a measurement ends.
+	// timeout is how long outstanding responses may take after a measurement ends.
 	timeout = 30 * time.Second
-	// Phase drain finds messages for its duration at preloadRate per second, but
-	// no more than preloadBytes.
+	// Phase drain preloads enough messages to last its duration at preloadRate per second, but at most preloadBytes.
 	preloadRate  = 60_000
 	preloadBytes = 128 << 20
-	// fillTimeout is how long a queue may take to be filled.
+	// fillTimeout is the time limit for filling a queue.
 	fillTimeout = time.Hour
 )
 
@@ -44,8 +43,7 @@ func measure(ctx context.Context, t *target, phase string, o Options) (*measurem
 	return m, nil
 }
 
-// setUp makes the queues of a phase, its topic, and what there is to receive, and
-// returns what deletes them.
+// setUp creates the queues and, if needed, the topic of a phase, and preloads messages. cleanup deletes them.
 func (t *target) setUp(ctx context.Context, phase string, o Options) (cleanup func(), err error) {
 	if cleanup, err = t.createQueues(ctx, o); err != nil {
 		return nil, err
@@ -72,7 +70,7 @@ func (t *target) setUp(ctx context.Context, phase string, o Options) (cleanup fu
 	return cleanup, nil
 }
 
-// timed has workers do a phase for its duration, or until there is nothing to do.
+// timed runs a phase until o.Duration has elapsed or the workers run out of messages, and returns the measurement.
 func timed(ctx context.Context, t *target, phase string, o Options) *measurement {
 	workers := newWorkers(t, phase, o)
 	defer closeAll(workers)
@@ -111,7 +109,7 @@ func newWorkers(t *target, phase string, o Options) []*worker {
 	return workers
 }
 
-// pairUp gives the pollers, which are the second half, the queues of the senders.
+// pairUp assigns the same queues to the senders (the first half of workers) and the pollers (the second half).
 func pairUp(workers []*worker, t *target) {
 	half := len(workers) / 2
 	for i, w := range workers[:half] {
@@ -130,7 +128,7 @@ func closeAll(workers []*worker) {
 	}
 }
 
-// run lets the workers do a phase until stop is set.
+// run runs a phase on the workers until stop is set.
 func run(ctx context.Context, stop *atomic.Bool, phase string, workers []*worker, o Options) {
 	switch phase {
 	case phaseTrip:
@@ -175,15 +173,15 @@ func preload(ctx context.Context, t *target, o Options) error {
 	return fill(ctx, t, o, max(messages, int64(o.Connections*maxBatch)))
 }
 
-// fill sends about so many messages, shared out among the queues.
+// fill sends approximately the given number of messages, spread over the queues.
 func fill(ctx context.Context, t *target, o Options, messages int64) error {
 	o.Batch = min(maxBatch, maxBody/o.Body)
-	o.Duration = fillTimeout // of the connections
+	o.Duration = fillTimeout // sets the deadline of the connections
 	return feed(ctx, newWorkers(t, phaseSend, o), callSendBatch, messages, int64(o.Batch))
 }
 
-// feed has workers make a call until it has sent about so many messages, each of the
-// calls some of them.
+// feed repeats call c on the workers until they have sent approximately the given number of messages. each is the
+// number of messages per call.
 func feed(ctx context.Context, workers []*worker, c call, messages, each int64) error {
 	defer closeAll(workers)
 	var group sync.WaitGroup

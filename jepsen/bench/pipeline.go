@@ -75,7 +75,7 @@ func (w *worker) consume(ctx context.Context, delivered func(id uint64)) (int, e
 	if response == nil {
 		return 0, w.first
 	}
-	if bytes.Contains(response, []byte("SenderFault")) { // a field of every failed entry
+	if bytes.Contains(response, []byte("SenderFault")) { // every failed entry has a SenderFault field
 		return 0, fmt.Errorf("DeleteMessageBatch has failed entries: %.300s", response)
 	}
 	return len(w.handles), nil

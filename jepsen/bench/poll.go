@@ -8,17 +8,16 @@ import (
 )
 
 const (
-	// pollSeconds is the wait of the long polls; a measurement that ends leaves
-	// its pollers at most so long behind.
+	// pollSeconds is the wait time of long polls, and so the longest that a poller runs on after a measurement ends.
 	pollSeconds = 1
-	// parkPause is how long phase wake waits after a long poll was written until
-	// it is certainly parked, beyond the time of a send.
+	// parkPause is how long phase wake waits, in addition to the median send latency, to be sure that a long poll is
+	// waiting at the broker.
 	parkPause = 2 * time.Millisecond
 )
 
-// trips runs senders and as many long pollers. A send waits until one of the
-// earlier messages has arrived, so that there are never more under way than
-// senders. The latency runs from the call of the send to the answer of the poll.
+// trips runs senders and an equal number of long pollers. Each send waits for an earlier message to arrive, so there
+// are never more messages in transit than senders. Latency is measured from the start of the send to the poll's
+// response.
 func trips(ctx context.Context, stop *atomic.Bool, senders, pollers []*worker) {
 	free := make(chan struct{}, len(senders))
 	for range senders {
@@ -40,7 +39,7 @@ func trips(ctx context.Context, stop *atomic.Bool, senders, pollers []*worker) {
 }
 
 func (w *worker) tripSending(ctx context.Context, stop *atomic.Bool, start time.Time, free chan struct{}) {
-	lost := time.NewTicker(pollSeconds * time.Second) // a message whose answer was lost frees nobody
+	lost := time.NewTicker(pollSeconds * time.Second) // avoids blocking forever, because a lost response never releases its slot
 	defer lost.Stop()
 	for w.goesOn(ctx, stop, w.tally.requests) {
 		select {
@@ -80,9 +79,8 @@ func (w *worker) tripPolling(ctx context.Context, done <-chan struct{}, start ti
 	}
 }
 
-// wakes measures how long after the answer of a send a parked long poll is
-// answered, one at a time. The sends' own latencies, which are those of a commit
-// without load, are in commit.
+// wakes measures the time from a send's response to the response of a waiting long poll, one message at a time. It
+// records the latencies of the sends, which equal the commit latency of an idle broker, in sender.commit.
 func wakes(ctx context.Context, stop *atomic.Bool, sender, poller *worker) {
 	poller.prepare(pollSeconds)
 	type arrival struct {
@@ -105,9 +103,9 @@ func wakes(ctx context.Context, stop *atomic.Bool, sender, poller *worker) {
 		sent := sender.send(ctx, callSend)
 		responded := time.Now()
 		a := <-arrivals
-		for sent > 0 && len(a.handles) == 0 && ctx.Err() == nil { // the poll ended before the send
+		for sent > 0 && len(a.handles) == 0 && ctx.Err() == nil { // the long poll expired before the send
 			a.handles = poller.receive(ctx, callReceive)
-			sent = -1 // not a measurement
+			sent = -1 // discard this sample
 		}
 		if sent > 0 {
 			sender.commit.record(responded.Sub(start))

@@ -15,21 +15,21 @@ import (
 	"time"
 )
 
-// sink is the endpoint of phase post, on loopback.
+// sink is the loopback HTTP endpoint that receives the SNS deliveries of phase post.
 type sink struct {
 	url           string
-	epoch         time.Time // of the stamps in messages
+	epoch         time.Time // origin of the timestamps in message bodies
 	subscriptions int
-	tokens        chan string   // of confirmations
-	underWay      chan struct{} // one for each publish whose copies have yet to arrive
+	tokens        chan string   // subscription confirmation tokens
+	underWay      chan struct{} // semaphore with one slot per publish whose deliveries are outstanding
 
 	mu      sync.Mutex
 	arrived tally
 }
 
-// measurePosts publishes to a topic with as many HTTP subscriptions as there would be queues, with
-// no more publishes under way than connections. Each delivery counts as a message and a request.
-// The latency runs from the call of the publish to the arrival.
+// measurePosts publishes to a topic with o.Queues HTTP subscriptions, with at most o.Connections publishes outstanding.
+// Each delivery counts as one message and one request. Latency is measured from the start of the publish to the arrival
+// of the delivery.
 func measurePosts(ctx context.Context, broker *target, o Options) (*measurement, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -44,7 +44,7 @@ func measurePosts(ctx context.Context, broker *target, o Options) (*measurement,
 	defer func() { _ = server.Close() }()
 
 	t := &target{endpoints: broker.endpoints, queues: []string{""}}
-	defer t.deleteTopic(context.WithoutCancel(ctx)) // or its retries would go to a port that is free again
+	defer t.deleteTopic(context.WithoutCancel(ctx)) // otherwise the broker would keep retrying deliveries to a released port
 	if err := s.subscribe(ctx, t); err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func measurePosts(ctx context.Context, broker *target, o Options) (*measurement,
 	return m, nil
 }
 
-// subscribe makes the topic of t, and its confirmed subscriptions.
+// subscribe creates t's topic and its HTTP subscriptions, and confirms them.
 func (s *sink) subscribe(ctx context.Context, t *target) (err error) {
 	c := newConnection(t.endpoints[0])
 	defer c.close()
@@ -98,14 +98,14 @@ func (s *sink) subscribe(ctx context.Context, t *target) (err error) {
 	return nil
 }
 
-// publish has each worker publish until the end, once at least, and waits for the last copies.
+// publish has each worker publish at least once and until end, and then waits for the last deliveries.
 func (s *sink) publish(ctx context.Context, workers []*worker, end time.Time) error {
 	ctx, cancel := context.WithDeadline(ctx, end.Add(timeout))
 	defer cancel()
 	var group sync.WaitGroup
 	for _, w := range workers {
 		group.Go(func() {
-			// Each keeps its last place, so when all have ended nothing is under way.
+			// Each worker keeps the last slot that it acquires, so no publish is outstanding once all have exited.
 			for s.acquire(ctx) && (w.tally.requests == 0 || time.Now().Before(end)) {
 				w.stamps = uint64(time.Since(s.epoch))
 				if w.send(ctx, callPublish) == 0 {
@@ -130,7 +130,7 @@ func (s *sink) acquire(ctx context.Context) bool {
 func (s *sink) release() {
 	select {
 	case <-s.underWay:
-	default: // copies came twice
+	default: // no slot is held, because some deliveries were duplicates
 	}
 }
 
@@ -145,7 +145,7 @@ func (s *sink) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
-	var head [512]byte // has the beginning of the message
+	var head [512]byte // large enough to include the timestamp at the start of the message
 	n, _ := io.ReadFull(r.Body, head[:])
 	_, _ = io.Copy(io.Discard, r.Body)
 	_, message, _ := bytes.Cut(head[:n], []byte(`"Message" : "`))

@@ -11,23 +11,21 @@ import (
 	"time"
 )
 
-// ticksPerSecond is the unit of /proc/PID/stat: USER_HZ, 100 on every machine that
-// Linux runs on today.
+// ticksPerSecond is the time unit of /proc/PID/stat: USER_HZ, which is 100 on all current Linux platforms.
 const ticksPerSecond = 100
 
-// hasProc says whether the memory and CPU time of another process can be read.
+// hasProc reports whether the memory and CPU time of another process can be read from /proc.
 const hasProc = runtime.GOOS == "linux"
 
 var errNoProc = errors.New("measuring the memory and CPU time of a node needs Linux")
 
-// peakMemory is the most memory that a process has had, in bytes; 0 if that is
-// not known.
+// peakMemory returns the peak resident memory of a process in bytes, or 0 if it is unknown.
 func peakMemory(pid int) int64 { return 1024 * procField(pid, "status", "VmHWM:") }
 
-// readBytes is what a process has read from disks; 0 if that is not known.
+// readBytes returns the number of bytes that a process has read from disk, or 0 if it is unknown.
 func readBytes(pid int) int64 { return procField(pid, "io", "read_bytes:") }
 
-// procField is the number behind a name in a file of /proc/PID.
+// procField returns the number that follows name in /proc/PID/file, or 0 if there is none.
 func procField(pid int, file, name string) int64 {
 	data, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/" + file)
 	if err != nil {
@@ -42,8 +40,7 @@ func procField(pid int, file, name string) int64 {
 	return 0
 }
 
-// processCPU returns the processor time that another process has used; 0 if that
-// is not known.
+// processCPU returns the CPU time that another process has used, or 0 if it is unknown.
 func processCPU(pid int) time.Duration {
 	if pid == 0 {
 		return 0
@@ -52,8 +49,7 @@ func processCPU(pid int) time.Duration {
 	if err != nil {
 		return 0
 	}
-	// The name in parentheses may hold spaces; user and system time are the 12th
-	// and 13th field after it.
+	// The process name, in parentheses, may contain spaces. User and system time are the 12th and 13th fields after it.
 	after := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:])
 	if len(after) < 13 {
 		return 0

@@ -12,11 +12,10 @@ import (
 	"time"
 )
 
-// SNS speaks AWS Query only, whatever the protocol of the queues.
+// snsVersion ends every SNS request. SNS supports only AWS Query, whichever protocol is used for the queues.
 const snsVersion = "&Version=2010-03-31"
 
-// ask sends one request to SNS and returns the text between open and close in its
-// answer.
+// ask sends one SNS request, and returns the text between open and end in the response.
 func (t *target) ask(ctx context.Context, c *connection, parameters, open, end string) (string, error) {
 	r := newRequest(t.endpoints[0].Host, Query, callPublish)
 	status, response, err := c.roundTrip(ctx, r.text(parameters+snsVersion).finish())
@@ -31,8 +30,8 @@ func (t *target) ask(ctx context.Context, c *connection, parameters, open, end s
 	return string(found), nil
 }
 
-// createTopic makes a topic to which all queues are subscribed, and returns what
-// deletes it. Attributes are further parameters of each Subscribe.
+// createTopic creates a topic and subscribes all queues to it. cleanup deletes the topic. attributes holds extra query
+// parameters for each Subscribe call.
 func (t *target) createTopic(ctx context.Context, attributes string) (cleanup func(), err error) {
 	c := newConnection(t.endpoints[0])
 	c.until(time.Now().Add(time.Minute))
@@ -51,7 +50,7 @@ func (t *target) createTopic(ctx context.Context, attributes string) (cleanup fu
 			return nil, fmt.Errorf("parse queue URL: %w", err)
 		}
 		arn := strings.Replace(t.topic[:strings.LastIndexByte(t.topic, ':')+1], ":sns:", ":sqs:", 1) + path.Base(u.Path)
-		if c.endpoint.signer != nil { // who verifies signatures asks policies too
+		if c.endpoint.signer != nil { // a broker that verifies signatures also enforces queue policies
 			if err := t.admitTopic(ctx, c, queue, arn); err != nil {
 				return nil, fmt.Errorf("set policy of queue: %w", err)
 			}
@@ -76,7 +75,7 @@ func (t *target) admitTopic(ctx context.Context, c *connection, queueURL, queueA
 	return err
 }
 
-// deleteTopic deletes the topic; one that stays does no harm.
+// deleteTopic deletes the topic. It ignores errors, because a leftover topic is harmless.
 func (t *target) deleteTopic(ctx context.Context) {
 	c := newConnection(t.endpoints[0])
 	c.until(time.Now().Add(time.Minute))
@@ -84,13 +83,13 @@ func (t *target) deleteTopic(ctx context.Context) {
 	_, _ = t.ask(ctx, c, "Action=DeleteTopic&TopicArn="+t.topic, "<RequestId>", "<")
 }
 
-// fillTopic publishes as much as phase deliver can receive.
+// fillTopic publishes enough messages to last for the duration of phase deliver.
 func fillTopic(ctx context.Context, t *target, o Options) error {
 	publishes := int64(preloadRate * o.Duration.Seconds() / float64(len(t.queues)))
 	return feed(ctx, newWorkers(t, phasePublish, o), callPublish, publishes, 1)
 }
 
-// publishing publishes until stop is set. Each publish counts as the copies of it.
+// publishing publishes until stop is set. Each publish counts as copies messages, one per subscribed queue.
 func (w *worker) publishing(ctx context.Context, stop *atomic.Bool, copies int) {
 	for w.goesOn(ctx, stop, w.messages) {
 		start := time.Now()

@@ -9,23 +9,22 @@ import (
 	"time"
 )
 
-// Report is what a run measured; its JSON form is that of `holdfast bench
-// --json`.
+// Report holds the results of a run. Its JSON encoding is the output of `holdfast bench --json`.
 type Report struct {
 	Version string     `json:"version"`
 	Host    Host       `json:"host"`
-	Nodes   int        `json:"nodes"` // that were loaded
+	Nodes   int        `json:"nodes"` // number of nodes that received load
 	Runs    []Measured `json:"runs"`
 	Aims    []Aim      `json:"aims,omitempty"`
 }
 
-// Host is the machine of the load generator.
+// Host describes the machine that runs the load generator.
 type Host struct {
 	Cores int `json:"cores"`
 }
 
-// Measured is one phase. With a floor, rates and ratio are medians over the
-// rounds, and everything else is taken over all of them.
+// Measured holds the results of one phase. When it is compared with the echo server, the rates and the ratio are
+// medians over the rounds, and all other fields aggregate all rounds.
 type Measured struct {
 	Phase        string  `json:"phase"`
 	Protocol     string  `json:"protocol"`
@@ -44,16 +43,16 @@ type Measured struct {
 	Max          float64 `json:"max_us"`
 	Errors       uint64  `json:"errors"`
 	FirstError   string  `json:"first_error,omitempty"`
-	FloorRate    float64 `json:"floor_rate"` // messages per second; 0 without a floor
-	Ratio        float64 `json:"ratio"`      // to the floor; 0 without one
+	FloorRate    float64 `json:"floor_rate"` // echo server's messages per second; 0 if not measured
+	Ratio        float64 `json:"ratio"`      // broker throughput divided by the echo server's; 0 if not measured
 	Rounds       int     `json:"rounds"`
-	CommitP50    float64 `json:"commit_p50_us,omitempty"` // wake: the sends
-	ClientCPU    float64 `json:"client_cpu_us,omitempty"` // per request, of this process
-	ServerCPU    float64 `json:"server_cpu_us,omitempty"` // per request, of a node that Run started
-	FloorCPU     float64 `json:"floor_cpu_us,omitempty"`  // per request, of this process and the echo server
+	CommitP50    float64 `json:"commit_p50_us,omitempty"` // median send latency in phase wake
+	ClientCPU    float64 `json:"client_cpu_us,omitempty"` // load generator's CPU time per request
+	ServerCPU    float64 `json:"server_cpu_us,omitempty"` // node's CPU time per request, if Run started the node
+	FloorCPU     float64 `json:"floor_cpu_us,omitempty"`  // CPU time per request of load generator plus echo server
 }
 
-// Aim is one line of what the project wants to reach, beside what was measured.
+// Aim is one of the project's performance targets, together with the measured result.
 type Aim struct {
 	Work     string `json:"work"`
 	Aim      string `json:"aim"`
@@ -65,7 +64,7 @@ func newReport(o Options) Report {
 	return Report{Version: o.Version, Host: Host{Cores: runtime.NumCPU()}, Nodes: max(len(o.Endpoints), 1), Runs: []Measured{}}
 }
 
-// summary puts the measurements of one phase together.
+// summary combines the measurements of one phase.
 func (o Options) summary(phase string, measured []*measurement) Measured {
 	if phase == phaseBatch {
 		phase, o.Batch = phaseSend, maxBatch
@@ -99,19 +98,18 @@ func (o Options) summary(phase string, measured []*measurement) Measured {
 
 func microseconds(d time.Duration) float64 { return float64(d) / float64(time.Microsecond) }
 
-// goals are what the project wants to reach, as ratios to the floor, so that they
-// hold on any machine; 0 for what has none.
+// goals holds the project's throughput targets. They are ratios to the echo server's throughput, so that they apply on
+// any machine. Zero means no target.
 type goals struct {
 	nodes string
-	send  float64 // SendMessage, of the echo's rate
-	batch float64 // messages of SendMessageBatch × 10, per SendMessage of the echo
-	cycle float64 // send, receive and delete, of the echo's rate
-	read  float64 // GetQueueAttributes and ListQueues, of the echo's rate
+	send  float64 // SendMessage rate, as a fraction of the echo server's
+	batch float64 // messages sent in batches of ten, per SendMessage request to the echo server
+	cycle float64 // send, receive and delete rate, as a fraction of the echo server's
+	read  float64 // GetQueueAttributes and ListQueues rate, as a fraction of the echo server's
 }
 
-// goalsFor are those for so many nodes. The ones for a cluster are for three nodes
-// on the machine of the load generator: 50,000 messages/s in batches where the echo
-// does 40,000 requests/s.
+// goalsFor returns the targets for the given number of nodes. The cluster targets assume three nodes on the load
+// generator's machine: 50,000 messages/s in batches where the echo server handles 40,000 requests/s.
 func goalsFor(nodes int) goals {
 	switch nodes {
 	case 1:
@@ -122,12 +120,11 @@ func goalsFor(nodes int) goals {
 	return goals{nodes: fmt.Sprintf("%d nodes", nodes), send: 0.37, batch: 1.25, read: 0.5}
 }
 
-// aims sets what was measured against the goals. A phase that did not run, or that
-// has no goal, is left out.
+// aims compares the results with the targets. It omits phases that did not run or have no target.
 func (r Report) aims() []Aim {
 	g := goalsFor(r.Nodes)
 	var aims []Aim
-	single := 0.0 // requests per second of the echo server under SendMessage
+	single := 0.0 // the echo server's SendMessage requests per second
 	for _, m := range r.Runs {
 		switch {
 		case m.Phase == phaseSend && m.Batch == 1 && m.Ratio > 0:
@@ -204,7 +201,7 @@ func (t *table) row(r Measured) {
 	if r.FloorCPU > 0 {
 		floorCPU = fmt.Sprintf("%.1f", r.FloorCPU)
 	}
-	nodeCPU := "?" // of nodes that somebody else runs
+	nodeCPU := "?" // unknown for nodes that the benchmark did not start
 	if r.ServerCPU > 0 {
 		nodeCPU = fmt.Sprintf("%.1f", r.ServerCPU)
 	}

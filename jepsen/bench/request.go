@@ -6,11 +6,10 @@ import (
 	"strings"
 )
 
-// call is one kind of request; its letter tells the echo server which answer to
-// give.
+// call is a kind of API request. Each kind has a letter, which the echo server uses to select its response.
 type call int
 
-// firstCall is the letter of the first call; the others follow.
+// firstCall is the letter that identifies call 0 to the echo server. Later calls use consecutive letters.
 const firstCall = 'a'
 
 const (
@@ -27,10 +26,10 @@ const (
 	callPublish
 	callAttributes
 	callList
-	calls // their number
+	calls // number of call kinds
 )
 
-// actions are the names of the calls at AWS.
+// actions holds the AWS action name of each call.
 var actions = [calls]string{
 	"CreateQueue", "DeleteQueue", "SendMessage", "SendMessageBatch",
 	"ReceiveMessage", "ReceiveMessage", "DeleteMessage", "DeleteMessageBatch",
@@ -40,37 +39,37 @@ var actions = [calls]string{
 }
 
 const (
-	stampSize = 16 // hex digits
-	groupSize = 6  // decimal digits
+	stampSize = 16 // hex digits of the counter or timestamp that starts each message body
+	groupSize = 6  // decimal digits of a message group ID
 	maxGroups = 1_000_000
 )
 
-// userAgent begins the header that tells the echo server the call.
+// userAgent is the User-Agent prefix. The letter that identifies the call to the echo server follows it.
 const userAgent = "holdfast-bench/"
 
-// authorization is what an SDK would send: as long as a signature, and none.
+// authorization is a dummy Authorization header with the format and length of an SDK's, but no valid signature.
 const authorization = "AWS4-HMAC-SHA256 Credential=bench/20260101/us-east-1/sqs/aws4_request, " +
 	"SignedHeaders=content-length;content-type;host;x-amz-date;x-amz-target, " +
 	"Signature=0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 
-// sdkHeaders mark a first attempt. One id will do for all calls: the broker hashes it
-// with their bodies, which differ.
+// sdkHeaders mark a request as an SDK's first attempt. All calls can share one invocation ID, because the broker hashes
+// it together with the request body, which differs between calls.
 var sdkHeaders = []string{"Amz-Sdk-Invocation-Id: 9b78ea1c-d5db-476e-bc73-0e1b54475bcc", "Amz-Sdk-Request: attempt=1; max=3"}
 
-// request is one HTTP request that is written as it stands, again and again. Its
-// stamps and groups may be set in place.
+// request is a serialized HTTP request that is sent repeatedly. Its stamps (counters in the messages) and message group
+// IDs can be updated in place.
 type request struct {
 	bytes  []byte
-	body   int   // where the body begins
-	length int   // where the digits of Content-Length begin
-	stamps []int // where stampSize hex digits stand
-	groups []int // where groupSize digits stand
+	body   int   // offset of the body
+	length int   // offset of the Content-Length digits
+	stamps []int // offsets of the stamps, each stampSize hex digits long
+	groups []int // offsets of the message group IDs, each groupSize digits long
 }
 
-// lengthSize is how many digits a Content-Length has; zeros lead.
+// lengthSize is the fixed number of digits in Content-Length, which is padded with leading zeros.
 const lengthSize = 8
 
-// newRequest returns a request without body, with more header lines if given.
+// newRequest returns a request with an empty body and the given extra header lines.
 func newRequest(host, protocol string, c call, headers ...string) *request {
 	var b strings.Builder
 	fmt.Fprintf(&b, "POST / HTTP/1.1\r\nHost: %s\r\nUser-Agent: %s%c\r\n", host, userAgent, firstCall+c)
@@ -93,7 +92,7 @@ func newRequest(host, protocol string, c call, headers ...string) *request {
 	return r
 }
 
-// reset takes the body away.
+// reset removes the body.
 func (r *request) reset() {
 	r.bytes = r.bytes[:r.body]
 	r.stamps, r.groups = r.stamps[:0], r.groups[:0]
@@ -104,9 +103,9 @@ func (r *request) text(s string) *request {
 	return r
 }
 
-// value adds a value that came from the broker, escaped for the protocol.
+// value appends a value, such as a receipt handle from the broker, escaped for the protocol.
 func (r *request) value(protocol string, v []byte) *request {
-	if protocol == JSON { // a handle has no character that JSON escapes
+	if protocol == JSON { // receipt handles contain no characters that JSON must escape
 		r.bytes = append(r.bytes, v...)
 		return r
 	}
@@ -146,8 +145,7 @@ func (r *request) finish() []byte {
 	return r.bytes
 }
 
-// setStamp writes n into the first stamp, and numbers that go on from it into
-// the others.
+// setStamp writes n, n+1, ... into the request's stamps.
 func (r *request) setStamp(n uint64) {
 	const hex = "0123456789abcdef"
 	for k, at := range r.stamps {
@@ -159,7 +157,7 @@ func (r *request) setStamp(n uint64) {
 	}
 }
 
-// setGroups gives the messages neighbouring groups of count, from first on.
+// setGroups assigns consecutive message group IDs to the messages, starting at first, modulo count.
 func (r *request) setGroups(first, count int) {
 	for n, at := range r.groups {
 		g := (first + n) % count
@@ -170,22 +168,22 @@ func (r *request) setGroups(first, count int) {
 	}
 }
 
-// shape is what the bodies of requests depend on.
+// shape holds the parameters from which request bodies are built.
 type shape struct {
 	protocol string
 	queueURL string
-	topic    string // ARN, of a publish
-	body     int    // bytes of a message
-	batch    int    // messages of a batch
+	topic    string // topic ARN for Publish
+	body     int    // message size in bytes
+	batch    int    // messages per batch
 	fifo     bool
-	wait     int // seconds of a receive
-	hide     int // seconds for which a receive hides; 0: as the queue says
+	wait     int // WaitTimeSeconds of a receive
+	hide     int // VisibilityTimeout of a receive, in seconds; 0 uses the queue's default
 }
 
-// expireAfter is the shortest retention of a queue at AWS, in seconds.
+// expireAfter is the shortest message retention period that SQS allows, in seconds.
 const expireAfter = "60"
 
-// fill writes the body of a send, a receive or a question into r.
+// fill writes the body for call c into r, and returns the complete request. Message deletes use fillDelete.
 func (s shape) fill(r *request, c call) []byte {
 	r.reset()
 	if c == callPublish {
@@ -222,7 +220,7 @@ func (s shape) fillJSON(r *request, c call) {
 			}
 			r.text(`"},`)
 		}
-		r.bytes[len(r.bytes)-1] = ']' // over the last comma
+		r.bytes[len(r.bytes)-1] = ']' // overwrite the trailing comma
 	case callReceive, callReceiveBatch:
 		r.text(fmt.Sprintf(`,"MaxNumberOfMessages":%d,"WaitTimeSeconds":%d`, maxMessages(c), s.wait))
 		if s.hide > 0 {
@@ -272,8 +270,7 @@ func maxMessages(c call) int {
 	return maxBatch
 }
 
-// fillDelete writes the body of a delete of the handles into r; callDelete takes
-// one.
+// fillDelete writes the body of a request that deletes the given handles into r. callDelete uses only the first handle.
 func (s shape) fillDelete(r *request, c call, handles [][]byte) []byte {
 	r.reset()
 	switch {

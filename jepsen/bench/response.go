@@ -2,8 +2,8 @@ package bench
 
 import "bytes"
 
-// fields are the texts around a value in an answer: the name of the field, then
-// open, the value, and end.
+// fields holds the markers for extracting values from a JSON or XML response. A value follows its field name and the
+// open delimiter, and is terminated by the end delimiter.
 type fields struct{ handle, body, queueURL, open, end []byte }
 
 var (
@@ -18,8 +18,7 @@ func fieldsOf(protocol string) *fields {
 	return &xmlFields
 }
 
-// find returns the first value of the field in an answer and the rest behind it;
-// nil if there is none.
+// find returns the first value of field in the response and the bytes after it, or nil if the field is absent.
 func (f *fields) find(response, field []byte) (value, rest []byte) {
 	i := bytes.Index(response, field)
 	if i < 0 {
@@ -37,7 +36,7 @@ func (f *fields) find(response, field []byte) (value, rest []byte) {
 	return response[:end], response[end:]
 }
 
-// handles appends the receipt handles of an answer to into, which it returns.
+// handles appends the receipt handles in a response to into, and returns the extended slice.
 func (f *fields) handles(into [][]byte, response []byte) [][]byte {
 	for {
 		handle, rest := f.find(response, f.handle)
@@ -49,8 +48,7 @@ func (f *fields) handles(into [][]byte, response []byte) [][]byte {
 	}
 }
 
-// oddHandles is handles for those messages only whose body begins with an odd
-// number.
+// oddHandles is like handles, but includes only messages whose body begins with an odd number.
 func (f *fields) oddHandles(into [][]byte, response []byte) [][]byte {
 	for {
 		handle, rest := f.find(response, f.handle)
@@ -64,7 +62,7 @@ func (f *fields) oddHandles(into [][]byte, response []byte) [][]byte {
 	}
 }
 
-// stamp returns the number at the start of the first message body of an answer.
+// stamp returns the number at the start of the first message body in a response.
 func (f *fields) stamp(response []byte) (uint64, bool) {
 	body, _ := f.find(response, f.body)
 	return parseStamp(body)

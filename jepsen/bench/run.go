@@ -13,15 +13,14 @@ import (
 )
 
 const (
-	// warmUp is how long each side runs before the first measurement counts.
+	// warmUp is how long the broker and the echo server each run before the first measurement.
 	warmUp = 500 * time.Millisecond
-	// stopTimeout is how long the node that was started may take to stop.
+	// stopTimeout is how long a node that the benchmark started may take to stop.
 	stopTimeout = time.Minute
 )
 
-// Run measures the phases one after another, writes the table to out as it
-// grows and returns the report. It is an error if a phase got no message
-// through; single failed requests are counted in the report.
+// Run measures the phases in order, writes a table row to out after each, and returns the report. It returns an error
+// if no message succeeds in a phase. Individual failed requests are only counted in the report.
 func Run(ctx context.Context, options Options, out io.Writer) (report Report, err error) {
 	o, err := options.withDefaults()
 	if err != nil {
@@ -60,8 +59,7 @@ func Run(ctx context.Context, options Options, out io.Writer) (report Report, er
 	return report, nil
 }
 
-// product returns the broker to measure: the endpoints, or a node started for
-// the purpose, which stop ends.
+// product returns the broker to measure: o.Endpoints or, if there are none, a new node that stop shuts down.
 func (o Options) product(ctx context.Context) (t *target, stop func() error, err error) {
 	if len(o.Endpoints) > 0 {
 		t, err := newTarget(o.Endpoints, 0)
@@ -78,9 +76,8 @@ func (o Options) product(ctx context.Context) (t *target, stop func() error, err
 	return t, stop, err
 }
 
-// Serve starts a node on free ports with its data in a temporary folder below
-// the working directory, which is on a real disk where the temporary folder of
-// the system may not be. stop ends the node and removes the folder.
+// Serve starts a node on free ports. Its data goes in a temporary directory under the working directory, because the
+// system's temporary directory may not be on a real disk. stop shuts down the node and removes the directory.
 func Serve(ctx context.Context, binary string, flags ...string) (node *fault.Node, stop func() error, err error) {
 	dir, err := os.MkdirTemp(".", ".holdfast-bench-")
 	if err != nil {
@@ -99,8 +96,8 @@ func Serve(ctx context.Context, binary string, flags ...string) (node *fault.Nod
 	return node, stop, nil
 }
 
-// measurePhase measures one phase; by turns with the floor, as often as Rounds
-// says, or once without one.
+// measurePhase measures one phase: o.Rounds times in alternation with the echo server f, or once if there is no echo
+// server for the phase.
 func (o Options) measurePhase(ctx context.Context, product *target, f *floor, phase string) (Measured, error) {
 	if f == nil || len(floorCalls(phase, o)) == 0 {
 		m, err := measure(ctx, product, phase, o)
@@ -137,13 +134,13 @@ func (o Options) measurePhase(ctx context.Context, product *target, f *floor, ph
 	}
 	r := o.summary(phase, measured)
 	r.FloorRate, r.Ratio = median(floors), median(ratios)
-	if hasProc { // otherwise the echo server's share is not known
+	if hasProc { // without /proc, the echo server's CPU time is unknown
 		r.FloorCPU = median(floorCPU)
 	}
 	return r, nil
 }
 
-// median returns the middle one of values, the lower one of two.
+// median returns the median of values. For an even count, it returns the lower of the two middle values.
 func median(values []float64) float64 {
 	sorted := slices.Sorted(slices.Values(values))
 	return sorted[(len(sorted)-1)/2]

@@ -9,37 +9,37 @@ import (
 )
 
 const (
-	// scaleFactor is how many times the usual size the large one is.
+	// scaleFactor is the ratio of the large size to the usual size.
 	scaleFactor = 10
-	// scaleAim is by how much the cost of the same work may grow with it.
+	// scaleAim is the target: the largest acceptable ratio of CPU cost at the large size to that at the usual size.
 	scaleAim = 1.3
 )
 
-// ScaleReport is what Scale measured.
+// ScaleReport holds the results of Scale.
 type ScaleReport struct {
 	Version    string   `json:"version"`
 	Dimensions []Growth `json:"dimensions"`
 }
 
-// Growth is what ten times the usual size costs in one dimension.
+// Growth compares the cost of an operation at the usual size and at ten times that size, in one dimension.
 type Growth struct {
 	Dimension string  `json:"dimension"`
 	Usual     AtSize  `json:"usual"`
 	Large     AtSize  `json:"large"`
-	Ratio     float64 `json:"ratio"` // of the processor times; for bodies, of those of a byte
+	Ratio     float64 `json:"ratio"` // large ÷ usual CPU time; per byte for the body dimension
 }
 
-// AtSize is how a node of one size did. An operation is a send, a receive and a delete.
+// AtSize holds a node's results at one size. An operation is a send, a receive and a delete.
 type AtSize struct {
 	Size       int     `json:"size"`
-	CPU        float64 `json:"cpu_us"` // of the node, for an operation
-	Rate       float64 `json:"rate"`   // operations a second
+	CPU        float64 `json:"cpu_us"` // node CPU time per operation
+	Rate       float64 `json:"rate"`   // operations per second
 	PeakMemory int64   `json:"peak_memory_bytes"`
 }
 
-// Scale measures the processor time that a node spends on an operation at the usual size
-// and at ten times that, in the named dimensions (see ValidateScale). It writes a table to
-// out, and what it is busy with to progress. o has no endpoints.
+// Scale measures the CPU time that a node spends per operation at the usual size and at ten times that size, in the
+// named dimensions (see ValidateScale). It writes a table to out and status messages to progress. o must have no
+// endpoints.
 func Scale(ctx context.Context, o Options, names []string, out, progress io.Writer) (ScaleReport, error) {
 	if !hasProc {
 		return ScaleReport{}, errNoProc
@@ -111,7 +111,7 @@ func (d dimension) measure(ctx context.Context, o Options, progress io.Writer) (
 		if err := d.prepare(l, ctx); err != nil {
 			return Growth{}, err
 		}
-		closeAll(l.workers) // or the node would, as idle, while the other one is prepared
+		closeAll(l.workers) // otherwise the node would close them as idle while the other node is prepared
 		loads[i] = l
 	}
 	_, _ = fmt.Fprintf(progress, "%s: measuring\n", d.name)
@@ -136,9 +136,8 @@ func (d dimension) growth(usual, large AtSize) (Growth, error) {
 	return g, nil
 }
 
-// takeTurns loads two nodes by turns. All their processor time counts, also that between
-// their turns: a median would leave out snapshots and garbage collections, which are what
-// grows with the state.
+// takeTurns applies load to two nodes alternately. It counts all their CPU time, including that between their turns,
+// because a median would omit snapshots and garbage collections, whose cost grows with the state.
 func takeTurns(ctx context.Context, loads [2]*scaleLoad, rounds int, turn time.Duration) (sizes [2]AtSize, err error) {
 	var before, loaded [2]time.Duration
 	var operations [2]float64

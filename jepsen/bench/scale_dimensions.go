@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// dimension is a way in which what a node holds or serves can grow.
+// dimension is a quantity that Scale varies, such as the number of queues or connections.
 type dimension struct {
 	name        string
-	large       int // ten times the usual
-	least, most int // that large may be
+	large       int // the large size, which is ten times the usual size
+	least, most int // allowed range of large
 	prepare     func(*scaleLoad, context.Context) error
-	limit       func() (most int, why string) // of this machine; may be nil
-	perByte     bool                          // the work of an operation grows with the size
+	limit       func() (most int, why string) // returns the largest size that this machine allows; may be nil
+	perByte     bool                          // compare cost per byte, because an operation's work grows with the size
 }
 
 func dimensions() []dimension {
@@ -31,8 +31,8 @@ func dimensions() []dimension {
 	}
 }
 
-// ValidateScale reports the first name that Scale does not know. A name is "all" or that of
-// a dimension, which "=N" may follow for another large size than its own.
+// ValidateScale returns an error for the first name that Scale does not accept. A name is "all" or a dimension,
+// optionally followed by "=N" to override the dimension's large size.
 func ValidateScale(names []string) error {
 	_, err := chooseDimensions(names)
 	return err
@@ -63,7 +63,7 @@ func chooseDimensions(names []string) ([]dimension, error) {
 	return chosen, nil
 }
 
-// connectionLimit stays below the three quarters of its open files that a node gives to clients.
+// connectionLimit returns a connection count just below the 75% of the open file limit that a node allows clients.
 func connectionLimit() (most int, why string) {
 	files := int(procField(os.Getpid(), "limits", "Max open files"))
 	if files == 0 {
@@ -72,10 +72,10 @@ func connectionLimit() (most int, why string) {
 	return files / 10 * 7, "because of the open file limit (ulimit -Hn)"
 }
 
-// busyQueues has each operation go to the next of many queues.
+// busyQueues prepares l.size queues, and spreads the operations over them in round-robin order.
 func (l *scaleLoad) busyQueues(ctx context.Context) error { return l.open(ctx, l.size) }
 
-// idleQueues has all operations go to one of many queues.
+// idleQueues prepares l.size queues, and directs all operations to the first.
 func (l *scaleLoad) idleQueues(ctx context.Context) error {
 	if err := l.open(ctx, l.size); err != nil {
 		return err
@@ -84,13 +84,13 @@ func (l *scaleLoad) idleQueues(ctx context.Context) error {
 	return nil
 }
 
-// connections has a request under way on each of many connections.
+// connections prepares l.size connections, each of which keeps one request in flight.
 func (l *scaleLoad) connections(ctx context.Context) error {
 	l.options.Connections = l.size
 	return l.open(ctx, 1)
 }
 
-// backlog has operations send behind many messages, and take the oldest.
+// backlog prepares a queue with l.size messages, so that operations append to the backlog and receive the oldest.
 func (l *scaleLoad) backlog(ctx context.Context) error {
 	if err := l.open(ctx, 1); err != nil {
 		return err
@@ -98,13 +98,13 @@ func (l *scaleLoad) backlog(ctx context.Context) error {
 	return l.stock(ctx)
 }
 
-// groups is a backlog in a FIFO queue, with a group for each message.
+// groups prepares a backlog in a FIFO queue, with a separate message group for each message.
 func (l *scaleLoad) groups(ctx context.Context) error {
 	l.options.Groups = l.size
 	return l.backlog(ctx)
 }
 
-// bodies has operations move large messages.
+// bodies prepares operations whose message bodies are l.size bytes long.
 func (l *scaleLoad) bodies(ctx context.Context) error {
 	l.options.Body = l.size
 	return l.open(ctx, 1)

@@ -11,10 +11,10 @@ import (
 )
 
 const (
-	// stockBody is the size of the messages of a backlog. It is their number that a node
-	// could be slowed by, and small ones spare time and disk.
+	// stockBody is the body size of backlog messages. Only the number of messages could slow a node down, and small
+	// bodies save time and disk space.
 	stockBody = 64
-	// stockProgress is after how many of them progress is told.
+	// stockProgress is the number of backlog messages between progress reports.
 	stockProgress = 2_000_000
 )
 
@@ -25,13 +25,13 @@ type scaleLoad struct {
 	progress io.Writer
 	target   *target
 	workers  []*worker
-	begun    atomic.Int64 // operations; the count chooses queue and group
+	begun    atomic.Int64 // number of operations started, which also selects the queue and group
 }
 
-// open makes the workers, and has them create so many queues.
+// open creates the workers, and uses them to create the given number of queues.
 func (l *scaleLoad) open(ctx context.Context, queues int) error {
 	o := l.options
-	o.Duration += fillTimeout // of the connections
+	o.Duration += fillTimeout // extends the deadline of the connections
 	l.target.queues = make([]string, queues)
 	l.workers = newWorkers(l.target, phaseCycle, o)
 	return l.share(ctx, queues, func(w *worker, n int) {
@@ -43,7 +43,7 @@ func (l *scaleLoad) open(ctx context.Context, queues int) error {
 	})
 }
 
-// stock sends as many messages as the size says, in whole batches, to the first queue.
+// stock sends l.size messages, rounded up to whole batches, to the first queue.
 func (l *scaleLoad) stock(ctx context.Context) error {
 	for _, w := range l.workers {
 		small := w.shape
@@ -60,7 +60,7 @@ func (l *scaleLoad) stock(ctx context.Context) error {
 	})
 }
 
-// run has the workers do operations for a time, one each at least, and returns how many.
+// run runs operations for d, at least one per worker, and returns the number of operations.
 func (l *scaleLoad) run(ctx context.Context, d time.Duration) (int64, error) {
 	before, end := l.begun.Load(), time.Now().Add(d)
 	err := l.repeat(ctx, func(w *worker) bool {
@@ -70,7 +70,7 @@ func (l *scaleLoad) run(ctx context.Context, d time.Duration) (int64, error) {
 	return l.begun.Load() - before, err
 }
 
-// operate sends a message, receives one and deletes that.
+// operate sends a message, receives a message, and deletes the received message.
 func (l *scaleLoad) operate(ctx context.Context, w *worker) {
 	n := int(l.begun.Add(1))
 	if queue := l.target.queues[n%len(l.target.queues)]; queue != w.shape.queueURL {
@@ -88,7 +88,7 @@ func (l *scaleLoad) operate(ctx context.Context, w *worker) {
 	}
 }
 
-// share has some worker do the task for each number below count.
+// share calls task once for each n below count, distributing the calls over the workers.
 func (l *scaleLoad) share(ctx context.Context, count int, task func(w *worker, n int)) error {
 	var taken atomic.Int64
 	return l.repeat(ctx, func(w *worker) bool {
@@ -100,7 +100,7 @@ func (l *scaleLoad) share(ctx context.Context, count int, task func(w *worker, n
 	})
 }
 
-// repeat has each worker take steps until one returns false, or a request of any has failed.
+// repeat calls step in a loop for each worker, until step returns false or any worker's request fails.
 func (l *scaleLoad) repeat(ctx context.Context, step func(*worker) (more bool)) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)

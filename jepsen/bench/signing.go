@@ -10,17 +10,17 @@ import (
 	"time"
 )
 
-// Signer signs a request that will be sent with this body, for the service sqs or sns.
+// Signer signs r, which will be sent with the given body. service is "sqs" or "sns".
 type Signer func(r *http.Request, body []byte, service string)
 
-// endpoint is an API port.
+// endpoint is the API URL of a node, with the signer for its requests.
 type endpoint struct {
 	*url.URL
-	signer Signer // nil: it takes any signature
+	signer Signer // nil if the broker does not verify signatures
 }
 
-// signIfAsked signs from now on if the broker refuses a made-up signature. Signing costs the load
-// processor time, so one that verifies nothing is measured without.
+// signIfAsked enables signing only if the broker rejects a dummy signature. Signing costs the load generator CPU time,
+// so a broker that does not verify signatures is measured without it.
 func (t *target) signIfAsked(ctx context.Context, signer Signer) error {
 	if signer == nil {
 		return nil
@@ -40,7 +40,7 @@ func (t *target) signIfAsked(ctx context.Context, signer Signer) error {
 	return nil
 }
 
-// apply gives r headers of its own, with a signature.
+// apply signs r. It clones the headers first, because they may be shared with other requests.
 func (sign Signer) apply(r *http.Request, body []byte) {
 	service := "sqs"
 	if call(r.UserAgent()[len(userAgent)]-firstCall) == callPublish {

@@ -12,13 +12,12 @@ import (
 	"time"
 )
 
-// standardClient is the client Standard: it sends requests with net/http, over one
-// connection.
+// standardClient implements the Standard client, which sends requests with net/http over one connection.
 type standardClient struct {
 	endpoint  endpoint
-	deadline  time.Time // of every request; zero for none
+	deadline  time.Time // applies to every request; zero means no deadline
 	transport http.Transport
-	heads     map[string]*http.Request // what the headers of a request mean
+	heads     map[string]*http.Request // cache of parsed requests, keyed by their raw headers
 	response  bytes.Buffer
 }
 
@@ -31,7 +30,7 @@ func newStandardClient(endpoint endpoint) *standardClient {
 	s.transport = http.Transport{
 		MaxConnsPerHost: 1, DisableCompression: true,
 		ReadBufferSize: transportBuffer, WriteBufferSize: transportBuffer,
-		DialContext: s.dial, ForceAttemptHTTP2: true, // which DialContext would turn off
+		DialContext: s.dial, ForceAttemptHTTP2: true, // a custom DialContext would otherwise disable HTTP/2
 	}
 	return s
 }
@@ -48,7 +47,7 @@ func (s *standardClient) dial(ctx context.Context, network, address string) (net
 	return conn, nil
 }
 
-// until implements client, for a connection that has not been used.
+// until implements client. It must be called before the connection is first used.
 func (s *standardClient) until(deadline time.Time) { s.deadline = deadline }
 
 // close implements client.
@@ -72,8 +71,8 @@ func (s *standardClient) roundTrip(ctx context.Context, request []byte) (status 
 	return response.StatusCode, s.response.Bytes(), nil
 }
 
-// build makes a request of bytes. What its headers mean is known from the second
-// time on, because to read them is no part of a client's work.
+// build converts a serialized request to an http.Request. It caches the parsed headers, because a real client does not
+// have the cost of parsing them.
 func (s *standardClient) build(request []byte) (*http.Request, error) {
 	head, body, _ := bytes.Cut(request, []byte("\r\n\r\n"))
 	known := s.heads[string(head)]

@@ -10,13 +10,13 @@ import (
 	"time"
 )
 
-// target is a broker, or the echo server in its place.
+// target is the server under load: a broker or the echo server.
 type target struct {
 	endpoints []endpoint
-	queues    []string // URLs
-	topic     string   // ARN, in phase publish
+	queues    []string // queue URLs
+	topic     string   // topic ARN, in phase publish
 	echo      bool
-	pid       int // of its process, 0 if it is somebody else's
+	pid       int // server process ID; 0 if the benchmark did not start the server
 }
 
 func newTarget(endpoints []string, pid int) (*target, error) {
@@ -34,8 +34,7 @@ func newTarget(endpoints []string, pid int) (*target, error) {
 	return t, nil
 }
 
-// createQueues makes new queues, so that no measurement finds what an earlier
-// one left, and returns what deletes them.
+// createQueues creates new queues, so that no measurement sees messages from an earlier one. cleanup deletes them.
 func (t *target) createQueues(ctx context.Context, o Options) (cleanup func(), err error) {
 	c := newConnection(t.endpoints[0])
 	c.until(time.Now().Add(time.Minute))
@@ -75,7 +74,7 @@ func createQueueBody(r *request, o Options, name string) {
 	}
 }
 
-// deleteQueues deletes the queues; one that stays does no harm.
+// deleteQueues deletes the queues. It ignores errors, because a leftover queue is harmless.
 func (t *target) deleteQueues(ctx context.Context, o Options) {
 	c := newConnection(t.endpoints[0])
 	c.until(time.Now().Add(time.Minute))
@@ -87,7 +86,7 @@ func (t *target) deleteQueues(ctx context.Context, o Options) {
 	}
 }
 
-// measurement is what one phase did in one go.
+// measurement is the result of one run of one phase.
 type measurement struct {
 	tally
 	elapsed   time.Duration
@@ -98,7 +97,7 @@ type measurement struct {
 // rate returns messages per second.
 func (m *measurement) rate() float64 { return float64(m.messages) / m.elapsed.Seconds() }
 
-// perRequest returns microseconds per request.
+// perRequest returns d divided by the number of requests, in microseconds.
 func (m *measurement) perRequest(d time.Duration) float64 {
 	return microseconds(d) / float64(max(m.requests, 1))
 }

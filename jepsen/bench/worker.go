@@ -11,17 +11,17 @@ import (
 // retryPause is how long a worker waits after an error.
 const retryPause = 5 * time.Millisecond
 
-// probePause lets a probe see much of what happens, and disturb little.
+// probePause is the pause between latency probes: short enough to catch most stalls, long enough to add little load.
 const probePause = time.Millisecond
 
-// tally is what one worker, or all of a measurement, did.
+// tally holds the counters and latencies of one worker, or of all workers in a measurement.
 type tally struct {
 	messages uint64
 	requests uint64
 	errors   uint64
 	first    error // the first error
 	latency  histogram
-	commit   histogram // wake: of the sends
+	commit   histogram // send latencies in phase wake
 }
 
 func (t *tally) add(other *tally) {
@@ -43,8 +43,8 @@ type worker struct {
 	conn     client
 	requests [calls]*request
 	handles  [][]byte
-	stamps   uint64 // the next one
-	group    int    // of the next message
+	stamps   uint64 // next stamp to write at the start of a message body
+	group    int    // message group of the next message
 	groups   int
 }
 
@@ -78,8 +78,7 @@ func newWorker(t *target, n int, o Options) *worker {
 	return w
 }
 
-// prepare builds the bodies of all requests that stay as they are; receives
-// wait for so many seconds.
+// prepare builds the bodies of all reusable requests. wait is the long-poll time of receives, in seconds.
 func (w *worker) prepare(wait int) {
 	w.shape.wait = wait
 	for _, c := range []call{callSend, callSendBatch, callReceive, callReceiveBatch, callPublish, callAttributes, callList} {
@@ -87,8 +86,7 @@ func (w *worker) prepare(wait int) {
 	}
 }
 
-// do sends bytes and returns the body of the answer; nil after an error, which
-// is counted.
+// do sends a serialized request and returns the response body. On failure, it counts the error and returns nil.
 func (w *worker) do(ctx context.Context, bytes []byte) []byte {
 	status, body, err := w.conn.roundTrip(ctx, bytes)
 	w.tally.requests++
@@ -112,7 +110,7 @@ func (w *worker) fail(err error) {
 	}
 }
 
-// send sends one message, or a batch, and returns how many.
+// send sends one message or one batch, and returns the number of messages sent (0 on failure).
 func (w *worker) send(ctx context.Context, c call) int {
 	r := w.requests[c]
 	r.setStamp(w.stamps)
@@ -131,8 +129,7 @@ func (w *worker) send(ctx context.Context, c call) int {
 	return n
 }
 
-// receive returns the handles that one receive yields, valid until the next
-// request.
+// receive makes one receive call and returns the receipt handles, which are valid until the next request.
 func (w *worker) receive(ctx context.Context, c call) [][]byte {
 	response := w.do(ctx, w.requests[c].bytes)
 	w.handles = w.fields.handles(w.handles[:0], response)
@@ -144,15 +141,13 @@ func (w *worker) remove(ctx context.Context, c call, handles [][]byte) bool {
 	return w.do(ctx, w.shape.fillDelete(w.requests[c], c, handles)) != nil
 }
 
-// goesOn reports whether there is another round: until stop is set, but until
-// something was done at least. A machine that stood still for the whole time has
-// measured little, not nothing.
+// goesOn reports whether the worker should run another iteration. It continues past stop until it has one success (done
+// > 0) or an error, so that a machine that stalled for the whole duration still produces a measurement.
 func (w *worker) goesOn(ctx context.Context, stop *atomic.Bool, done uint64) bool {
 	return ctx.Err() == nil && (!stop.Load() || done == 0 && w.errors == 0)
 }
 
-// sending makes one call again and again, until stop is set. A question counts as one
-// message.
+// sending repeats call c until stop is set. A read, such as ListQueues, counts as one message.
 func (w *worker) sending(ctx context.Context, stop *atomic.Bool, c call) {
 	for w.goesOn(ctx, stop, w.messages) {
 		start := time.Now()
@@ -164,8 +159,7 @@ func (w *worker) sending(ctx context.Context, stop *atomic.Bool, c call) {
 	}
 }
 
-// draining receives ten and deletes them until the queue is empty or stop is
-// set. The latency is that of both calls.
+// draining receives and deletes batches of ten until the queue is empty or stop is set. Each latency covers both calls.
 func (w *worker) draining(ctx context.Context, stop *atomic.Bool) {
 	for w.goesOn(ctx, stop, w.messages) {
 		start := time.Now()
@@ -182,8 +176,8 @@ func (w *worker) draining(ctx context.Context, stop *atomic.Bool) {
 	}
 }
 
-// halving receives ten and deletes those with odd numbers, until left of them
-// are deleted. What it does not delete it leaves hidden.
+// halving receives batches of ten and deletes the messages with odd stamps, until left drops to zero. The other
+// messages stay in flight.
 func (w *worker) halving(ctx context.Context, left *atomic.Int64) {
 	for left.Load() > 0 && w.errors == 0 && ctx.Err() == nil {
 		response := w.do(ctx, w.requests[callReceiveBatch].bytes)
@@ -197,8 +191,8 @@ func (w *worker) halving(ctx context.Context, left *atomic.Int64) {
 	}
 }
 
-// probing sends, receives and deletes one message after the other until stop is
-// set, with a pause after each. The latency is that of each call.
+// probing sends, receives and deletes one message at a time, with a pause after each, until stop is set. It records the
+// latency of each call separately.
 func (w *worker) probing(ctx context.Context, stop *atomic.Bool) {
 	timed := func(call func()) {
 		start := time.Now()
@@ -216,8 +210,7 @@ func (w *worker) probing(ctx context.Context, stop *atomic.Bool) {
 	}
 }
 
-// cycling sends, receives and deletes one message until stop is set. The latency
-// is that of the three calls.
+// cycling sends, receives and deletes one message at a time until stop is set. Each latency covers all three calls.
 func (w *worker) cycling(ctx context.Context, stop *atomic.Bool) {
 	for w.goesOn(ctx, stop, w.messages) {
 		start := time.Now()

@@ -6,10 +6,10 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// exitDiverged is the exit code of a node that finds its state to differ from the others'.
+// exitDiverged is the exit code of a node that detects that its state differs from that of the other replicas.
 const exitDiverged = 8
 
-// claim is a digest as a node first showed it.
+// claim is a state digest, with the first sample in which a node reported it.
 type claim struct {
 	sample history.Sample
 	sum    string
@@ -33,7 +33,7 @@ func checkAgreement(r *run, v *verdict) {
 	whole.compare(v)
 }
 
-// digests are those of one kind, by index.
+// digests maps a log index to the digests reported for it. Running and whole-state digests use separate maps.
 type digests map[uint64][]claim
 
 func (claims digests) add(s history.Sample, d history.Digest) {
@@ -48,7 +48,7 @@ func (claims digests) compare(v *verdict) {
 		if usual, odd := extremes(claims[index]); usual.sum != odd.sum {
 			where := seenIn(odd.sample)
 			if len(claims[index]) == 2 && usual.sample.Node != odd.sample.Node {
-				where.Node = "" // either may be the one that is wrong
+				where.Node = "" // with only two digests, either node may be the wrong one
 			}
 			v.report(where, "after log entry %d, node %s has the state checksum %s, but node %s had %s: the same entries produced different states",
 				index, odd.sample.Node, odd.sum, usual.sample.Node, usual.sum)
@@ -57,8 +57,8 @@ func (claims digests) compare(v *verdict) {
 	}
 }
 
-// extremes returns the first claim of the commonest sum, and the first of another; the same
-// if there is no other.
+// extremes returns the first claim with the most common checksum, and the first claim with a different checksum. If all
+// claims agree, it returns the same claim twice.
 func extremes(claims []claim) (usual, odd claim) {
 	votes := map[string]int{}
 	for _, c := range claims {

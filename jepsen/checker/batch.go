@@ -6,8 +6,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// checkBatch looks for entries without a result of their own. What an entry did is judged
-// by the other checks, like any call.
+// checkBatch reports batch entries that did not get their own correct result, or were stored out of order. The other
+// checks verify the effect of each entry, as for a single call.
 func checkBatch(r *run, v *verdict) {
 	for i, o := range r.judged {
 		if o.Batch == 0 {
@@ -31,8 +31,7 @@ func checkBatch(r *run, v *verdict) {
 	}
 }
 
-// overtook reports whether an entry was stored before the one that it follows in its
-// batch and group.
+// overtook reports whether entry o was stored ahead of before, its predecessor in the same batch and message group.
 func (r *run) overtook(o, before *history.Operation) bool {
 	stored := func(o *history.Operation) bool {
 		return o.Kind == history.Send && o.Outcome == history.OK && r.byKey[key{o.Queue, o.MessageID}].origin(r) == o

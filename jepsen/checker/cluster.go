@@ -8,10 +8,10 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// cluster is what is known of the nodes, and of what befell them and the harness.
+// cluster holds the status samples of the nodes, the injected faults, and the stalls of the harness.
 type cluster struct {
-	samples []history.Sample            // by call
-	byNode  map[string][]history.Sample // likewise
+	samples []history.Sample            // sorted by call time
+	byNode  map[string][]history.Sample // each node's samples, sorted by call time
 	faults  []*history.Operation
 	stalls  []*history.Operation
 }
@@ -33,7 +33,7 @@ func newCluster(operations []history.Operation, samples []history.Sample) *clust
 	return c
 }
 
-// faultsWithin returns the faults that lasted into a span of time.
+// faultsWithin returns the faults that overlap the interval [from, until].
 func (c *cluster) faultsWithin(from, until time.Duration) (faults []*history.Operation) {
 	for _, f := range c.faults {
 		if f.Call <= until && from <= f.Return {
@@ -43,7 +43,7 @@ func (c *cluster) faultsWithin(from, until time.Duration) (faults []*history.Ope
 	return faults
 }
 
-// stoodStill returns for how much of a span of time the harness did not run.
+// stoodStill returns how long the harness was stalled within the interval [from, until].
 func (c *cluster) stoodStill(from, until time.Duration) (sum time.Duration) {
 	for _, s := range c.stalls {
 		sum += max(0, min(s.Call, until)-max(s.Call-s.Wait, from))
@@ -51,7 +51,7 @@ func (c *cluster) stoodStill(from, until time.Duration) (sum time.Duration) {
 	return sum
 }
 
-// split returns the samples that were asked for before t, and the others.
+// split returns the samples that were requested before t, and those requested at or after t.
 func (c *cluster) split(t time.Duration) (before, after []history.Sample) {
 	i, _ := slices.BinarySearchFunc(c.samples, t, func(s history.Sample, t time.Duration) int { return cmp.Compare(s.Call, t) })
 	return c.samples[:i], c.samples[i:]
@@ -68,8 +68,8 @@ func (c *cluster) leader(t time.Duration) history.Sample {
 	return history.Sample{}
 }
 
-// elections returns the most leaders that can have been elected in a span of time. That is
-// known once a majority has been sampled after it: one of them has voted for the last.
+// elections returns an upper bound on the number of leaders elected between from and until. The bound is known once a
+// majority has been sampled after until, because one of those nodes must have voted for the latest leader.
 func (c *cluster) elections(from, until time.Duration) (count int, known bool) {
 	first := c.leader(from).Term
 	last, seen := first, map[string]bool{}
@@ -85,11 +85,11 @@ func (c *cluster) elections(from, until time.Duration) (count int, known bool) {
 	return 0, false
 }
 
-// atLeader places a violation that no answer shows at the node that led then.
+// atLeader attributes a violation that is not tied to a response to the node that was leader at the time.
 func (r *run) atLeader(where Violation) Violation {
 	where.Node = r.cluster.leader(where.Time).Node
 	return where
 }
 
-// seenIn places a violation at a sample.
+// seenIn returns a Violation with the time and node of sample s.
 func seenIn(s history.Sample) Violation { return Violation{Time: s.Return, Node: s.Node} }

@@ -1,13 +1,13 @@
 package checker
 
-// The counters of a cluster that the harness runs.
+// Names of the coverage counters for a cluster that the harness runs itself.
 const (
 	DigestsCompared = "digests compared"
 	TimeReadings    = "readings of cluster time"
 	AnswersInLogs   = "answers found in a node's log"
 )
 
-// clusterProperties returns the promises of the cluster as a whole.
+// clusterProperties returns the guarantees of the cluster as a whole.
 func clusterProperties() []Property {
 	return []Property{{
 		Name: "P18-recovery", check: checkRecovery,
@@ -41,7 +41,7 @@ func clusterProperties() []Property {
 			"the leader and compares it with its own monotonic clock. Over the whole run, cluster time may gain at most 0.1% plus " +
 			"250 ms. Under one leader it must never decrease, and must advance by at least 90% of any measured 5 s interval.",
 	}, {
-		Name: "P23-restore", check: func(*run, *verdict) {}, // the restore fault checks it, outside the history
+		Name: "P23-restore", check: func(*run, *verdict) {}, // checked by the restore fault itself, outside the history
 		Text: "a restored node has the messages of its backup, and reuses no identifier that was issued after the backup",
 		Explanation: "A restore loses the writes after the backup, but clients may still hold their receipt handles. The restore " +
 			"fault sends, publishes and receives messages before and after a backup, and restores the backup twice to a separate " +

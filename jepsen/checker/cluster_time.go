@@ -7,17 +7,17 @@ import (
 )
 
 const (
-	// timeLead is how far cluster time may get ahead, beyond a thousandth of the time passed.
+	// timeLead is how far cluster time may run ahead of real time, in addition to 0.1% of the elapsed time.
 	timeLead = 250 * time.Millisecond
-	// paceSpan is over how long the pace of cluster time is taken.
+	// paceSpan is the minimum interval over which the rate of cluster time is measured.
 	paceSpan = 5 * time.Second
 )
 
-// checkClusterTime reports the first reading that is wrong: the later ones follow from it.
+// checkClusterTime reports only the first wrong reading of cluster time, because later errors follow from it.
 func checkClusterTime(r *run, v *verdict) {
 	readings := r.cluster.timeReadings()
 	v.counters[TimeReadings] += len(readings)
-	previous, marks := map[uint64]history.Sample{}, map[uint64]history.Sample{} // by term
+	previous, marks := map[uint64]history.Sample{}, map[uint64]history.Sample{} // per term: the last reading, and the start of the current paceSpan
 	for _, s := range readings {
 		if _, ok := marks[s.Term]; !ok {
 			previous[s.Term], marks[s.Term] = s, s
@@ -42,8 +42,8 @@ func checkClusterTime(r *run, v *verdict) {
 	}
 }
 
-// timeReadings returns the samples of leaders that are at work. Until a leader stamps
-// entries, it shows an estimate or its own wall clock.
+// timeReadings returns the samples of leaders that are applying entries. Until a leader timestamps entries, it reports
+// an estimate or its own wall clock instead of cluster time.
 func (c *cluster) timeReadings() (readings []history.Sample) {
 	previous := map[string]history.Sample{}
 	for _, s := range c.samples {

@@ -1,6 +1,6 @@
 package checker
 
-// The counters of queue controls and event source mappings.
+// Names of the coverage counters for queue controls (pause, park, defer) and event source mappings.
 const (
 	sentWhilePaused     = "messages sent to a paused queue"
 	pausesAcrossFaults  = "pauses across a fault"
@@ -16,7 +16,7 @@ const (
 	invokedAcrossFaults = "FIFO messages invoked in order across a fault"
 )
 
-// ControlMinima returns what a run must cover on the queues of Options.Controlled.
+// ControlMinima returns the minimum coverage that a run must reach on the queues in Options.Controlled.
 func ControlMinima() []Minimum {
 	return []Minimum{
 		{Counter: sentWhilePaused, Count: 5},
@@ -28,7 +28,7 @@ func ControlMinima() []Minimum {
 	}
 }
 
-// MappingMinima returns what a run must cover on the queues of Options.Mapped.
+// MappingMinima returns the minimum coverage that a run must reach on the queues in Options.Mapped.
 func MappingMinima() []Minimum {
 	return []Minimum{
 		{Counter: failuresRetried, Count: 5},

@@ -6,12 +6,12 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// checkCount looks for receive counts that repeat, go back, or jump further than
-// receives can explain that handed out unseen.
+// checkCount reports receive counts that repeat, decrease, or skip more numbers than can be explained by deliveries
+// that no client saw.
 func checkCount(r *run, v *verdict) {
 	missing := map[string]int{}
 	lastGap := map[string]*history.Operation{}
-	hiding := map[*history.Operation]int{} // how often receives may have been executed unseen
+	hiding := map[*history.Operation]int{} // per receive, how many unseen executions it may have had
 	for _, m := range r.messages {
 		count := m.carried(r)
 		var before, latest *delivered
@@ -49,7 +49,7 @@ func checkCount(r *run, v *verdict) {
 	}
 }
 
-// unseenLimit returns how many deliveries the receives can have made that no client saw.
+// unseenLimit returns an upper bound on the number of deliveries that no client saw.
 func (r *receives) unseenLimit(hiding map[*history.Operation]int) (limit int) {
 	for _, u := range r.unknown {
 		limit += u.Max
@@ -60,9 +60,9 @@ func (r *receives) unseenLimit(hiding map[*history.Operation]int) (limit int) {
 	return limit
 }
 
-// executedUnseen returns how often receives that were answered with success may
-// have handed m out between p and h and been started anew, and notes in hiding
-// which. p is nil if h is the first hand-out that was seen.
+// executedUnseen returns how many times successful receives may have delivered m unseen between deliveries p and h, and
+// then been re-executed (see Options.Cluster). It records each receive's count in hiding. p is nil if h is the first
+// observed delivery.
 func (r *run) executedUnseen(m *message, p, h *delivered, hiding map[*history.Operation]int) int {
 	sum := 0
 	for _, o := range r.queue(m.queue).anew {
@@ -76,8 +76,8 @@ func (r *run) executedUnseen(m *message, p, h *delivered, hiding map[*history.Op
 	return sum
 }
 
-// timesAnew returns how often o may have handed m out and been started anew. The
-// lease has to end each time, by itself or by what an older handle made of it.
+// timesAnew returns how many times receive o may have delivered m and then been re-executed. Each time, the visibility
+// timeout must first have expired, either on its own or after a change through an older receipt handle.
 func (r *run) timesAnew(m *message, o *history.Operation) int {
 	visibility := r.visibility(o)
 	times := int((o.Return - o.Call) / max(visibility, time.Second))

@@ -1,17 +1,17 @@
 package checker
 
-// Counters say how often a run met each situation, by a name that reads well after
-// a number: "412 redeliveries".
+// Counters records how often each situation occurred in a run. Each key reads well after a number, as in "412
+// redeliveries".
 type Counters map[string]int
 
-// Minimum is how often a run must have met a situation to prove something about it.
+// Minimum is how often a situation must occur in a run for the run to count as having tested it.
 type Minimum struct {
 	Counter string `json:"counter"`
 	Count   int    `json:"min"`
-	Faults  bool   `json:"faults,omitempty"` // asked only of runs with faults
+	Faults  bool   `json:"faults,omitempty"` // required only in runs with faults
 }
 
-// Missed returns the minima that a run, with faults or without, has not reached.
+// Missed returns the minima that c does not reach. faults specifies whether the run injected faults.
 func (c Counters) Missed(minima []Minimum, faults bool) []Minimum {
 	var missed []Minimum
 	for _, m := range minima {
@@ -22,7 +22,7 @@ func (c Counters) Missed(minima []Minimum, faults bool) []Minimum {
 	return missed
 }
 
-// The counters of queues.
+// Names of the coverage counters for queues.
 const (
 	UnknownOutcomes     = "unknown outcomes"
 	MessagesSent        = "messages sent"

@@ -7,29 +7,28 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// Coverage counts what a history contains; a run that covers too little proves
-// nothing.
+// Coverage counts the situations that a history contains. A run with too little coverage proves nothing.
 type Coverage struct {
-	Operations    int // all but faults
-	Unknown       int // of them without a known outcome
+	Operations    int // client operations, excluding faults
+	Unknown       int // client operations with an unknown outcome
 	Faults        int
 	Sent          int // acknowledged sends
 	Handouts      int
-	Redeliveries  int // hand-outs with a count above 1
-	Deletes       int // acknowledged
-	Changes       int // acknowledged changes of visibility
-	Superseded    int // acknowledged deletes by a handle older than a later hand-out of the message
-	AcrossFaults  int // acknowledged deletes and changes by a handle issued before a fault and used after it
-	LeasesAcross  int // hand-outs whose predecessor's lease began before a fault and ended after it
-	DelaysAcross  int // first hand-outs of delayed messages sent before a fault and due after it
+	Redeliveries  int // deliveries with a receive count above 1
+	Deletes       int // acknowledged deletes
+	Changes       int // acknowledged visibility changes
+	Superseded    int // acknowledged deletes with an old handle, after the message was redelivered
+	AcrossFaults  int // acknowledged deletes and changes with a handle issued before a fault and used after it
+	LeasesAcross  int // redeliveries where a fault began since the previous delivery
+	DelaysAcross  int // first deliveries of delayed messages where a fault began since the send
 	EmptyReceives int
 
-	// Of FIFO queues.
-	InOrder      int // hand-outs of messages of which an earlier one of the group was handed out before
-	Repeats      int // acknowledged sends that got the id of an earlier message
-	RepeatAcross int // of them, those with a fault since the message was stored
-	Renewals     int // messages with a deduplication id that another message had before
-	Retried      int // acknowledged sends with the deduplication id of an earlier one without an answer
+	// The remaining counts apply to FIFO queues.
+	InOrder      int // deliveries of messages that follow another delivered message in their group
+	Repeats      int // acknowledged sends that were deduplicated to an earlier message's ID
+	RepeatAcross int // Repeats where a fault began since the original message was stored
+	Renewals     int // messages that reuse the deduplication ID of an earlier message
+	Retried      int // acknowledged sends that reuse the deduplication ID of an unanswered send
 }
 
 func (c Coverage) String() string {
@@ -71,7 +70,7 @@ func cover(r *run) Coverage {
 	return c
 }
 
-// between reports whether a fault came after the one operation and before the other.
+// between reports whether a fault began after the operation from returned and before the operation to was called.
 func between(faults []history.Operation, from, to *history.Operation) bool {
 	return slices.ContainsFunc(faults, func(f history.Operation) bool { return f.Call > from.Return && f.Call < to.Call })
 }
@@ -115,8 +114,8 @@ func (c *Coverage) coverMessage(r *run, m *message, faults []history.Operation) 
 	}
 }
 
-// retried counts the acknowledged ones of some sends with a deduplication id that come
-// after one without an answer.
+// retried takes the sends with one deduplication ID, and counts the acknowledged sends that follow a send with an
+// unknown outcome.
 func retried(sends []*history.Operation) (count int) {
 	first := slices.IndexFunc(sends, func(o *history.Operation) bool { return o.Outcome == history.Info })
 	if first < 0 {

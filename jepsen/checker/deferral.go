@@ -7,10 +7,10 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// Deferring and unparking lower receive counts, so the checks of this file cannot order the
-// deliveries of a message by their counts. They compare them in pairs instead.
+// Deferring and unparking lower receive counts, so the checks in this file cannot order a message's deliveries by
+// receive count. They compare the deliveries pairwise instead.
 
-// controlsOf returns the deferrals and parks by a delivery's handle that may have taken effect.
+// controlsOf returns the defer and park operations that used h's receipt handle and may have taken effect.
 func (m *message) controlsOf(h *delivered) (controls []*history.Operation) {
 	for _, c := range m.changes {
 		if c.Handle == h.delivery.Handle && c.Outcome != history.Fail {
@@ -51,8 +51,8 @@ func (m *message) checkInvisible(v *verdict) {
 	}
 }
 
-// countBounds returns the lowest and the highest receive count that the other deliveries of the
-// message explain for h, and the operations that decide them.
+// countBounds returns the lowest and highest receive count that delivery h can have, given the message's other
+// deliveries, and the operations from which these bounds follow.
 func (m *message) countBounds(h *delivered) (least, most int, proof []*history.Operation) {
 	least, most = 1, 1
 	for _, p := range m.deliveries {
@@ -71,8 +71,8 @@ func (m *message) countBounds(h *delivered) (least, most int, proof []*history.O
 	return least, most, proof
 }
 
-// checkDeferredCounts allows for unseen deliveries as checkCount does: for each message, and for
-// all messages of a queue together.
+// checkDeferredCounts checks receive counts on queues with deferrals. Like checkCount, it allows for deliveries that no
+// client saw, within a limit per message and a limit per queue.
 func checkDeferredCounts(r *run, v *verdict) {
 	for _, queue := range sortedKeys(r.receives) {
 		fifo, hiding := r.options.Queues[queue].FIFO, map[*history.Operation]int{}
@@ -84,7 +84,7 @@ func checkDeferredCounts(r *run, v *verdict) {
 				count := h.delivery.Count
 				least, most, proof := m.countBounds(h)
 				switch {
-				case count < least && !fifo: // unparking resets the count
+				case count < least && !fifo: // FIFO queues are exempt, because unparking resets the count
 					v.report(m.shownBy(h.Operation, proof...), "%s was received %s with receive count %d, although %d earlier receives were not deferred",
 						m, when(h.Operation), count, least-1)
 				case count <= most:
@@ -115,7 +115,8 @@ func (m *message) coverDeferral(v *verdict, h *delivered, fifo bool) {
 	}
 }
 
-// checkInvocationCounts relies on time, because the receives of a mapping are not in the history.
+// checkInvocationCounts checks that one visibility timeout elapsed for each earlier counted receive. It has to use
+// time, because the receives of an event source mapping are not in the history.
 func checkInvocationCounts(r *run, v *verdict) {
 	for _, m := range r.messages {
 		timeout := r.options.Queues[m.queue].VisibilityTimeout

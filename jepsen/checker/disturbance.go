@@ -8,10 +8,10 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// disturbance is a time in which a fault lasted or the harness stood still.
+// disturbance is an interval during which a fault was active or the harness was stalled.
 type disturbance struct{ from, until time.Duration }
 
-// faultLasts bounds how long the recovery from a disturbance takes.
+// faultLasts is an upper bound on the time to recover from a fault or stall.
 const faultLasts = 30 * time.Second
 
 func (r *run) addDisturbance(o *history.Operation) {
@@ -20,15 +20,15 @@ func (r *run) addDisturbance(o *history.Operation) {
 	r.disturbances = slices.Insert(r.disturbances, i, d)
 }
 
-// nearFault reports whether o may have been under way while a disturbance was felt.
+// nearFault reports whether o may have overlapped a fault or stall, or the recovery from one.
 func (r *run) nearFault(o *history.Operation) bool {
 	return slices.ContainsFunc(r.disturbances, func(d disturbance) bool {
 		return d.from < o.Return && o.Call-faultLasts < d.until
 	})
 }
 
-// overdue returns from when on a broker is to blame if a window that began at from and
-// was due to end at due has not ended. Its time may stand still in a disturbance.
+// overdue returns the time by which a timeout that started at from, with deadline due, must have expired. It extends
+// due by the slack and by any faults and stalls, during which the broker's clock may stop.
 func (r *run) overdue(from, due time.Duration) time.Duration {
 	if due == history.Never {
 		return history.Never

@@ -1,25 +1,20 @@
-// Package checker judges a history: it finds what a broker must never do,
-// whatever failed meanwhile.
+// Package checker checks a recorded history for behavior that a broker must never show, whatever faults occurred.
 //
-// Every check is sound. An operation took effect at one unknown moment between
-// its call and its return, one without a known answer at any moment from its
-// call on, or never; a violation is reported only if no choice of these moments
-// explains the history. So a report is a proof, and needs no second look.
+// Every check is sound. An operation takes effect at one unknown instant between its call and its return. An operation
+// with an unknown outcome takes effect at any time after its call, or never. A violation is reported only if no choice
+// of these instants explains the history, so every report is a proof.
 //
-// The clients of a history must not retry by themselves, and every body is sent
-// once; a FIFO message that is sent again has the same deduplication id and another
-// body. A receive is repeated as the same attempt only if it got no answer. Messages
-// move from queue to queue in one direction, never in a circle, and retention is longer
-// than the run.
+// The checks make these assumptions. Clients do not retry automatically, and every body is sent once; a resent FIFO
+// message has the same deduplication ID and a different body. A receive attempt ID is reused only if the receive got no
+// response. Messages move between queues in one direction, never in a cycle. Retention is longer than the run.
 //
-// Most checks compare intervals. Short histories, of one queue's name or of a few
-// messages of a FIFO group, are searched for a legal order by porcupine; a search that
-// takes too long leaves the history undecided.
+// Most checks compare time intervals. For short histories, such as those of one queue name or of a few messages in a
+// FIFO group, Porcupine searches for a valid order. A search that times out leaves the history undecided.
 //
-// Topics are judged by what their subscribers got: queues, each emptied by one client, and
-// the harness's own endpoint. The checks of the cluster also use what no client sees: samples
-// of the nodes' status, and their dumped logs.
+// Topics are checked by what their subscribers received. A subscriber is either a queue that a single client drains, or
+// the harness's own HTTP endpoint. The cluster checks also use data that clients cannot see: samples of the nodes'
+// status, and their dumped Raft logs.
 //
-// Nothing may be early. What is late is forgiven for Options.Slack, and for as long as
-// faults lasted or the harness stood still meanwhile.
+// Nothing may happen early. Lateness is tolerated for Options.Slack, plus the duration of any faults and harness stalls
+// in between.
 package checker

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// The counters of event buses and schedules.
+// Names of the coverage counters for event buses and schedules.
 const (
 	EventsInQueues        = "events copied to queues"
 	EventsNotMatched      = "events that a rule did not match"
@@ -33,7 +33,7 @@ var eventProperties = []Property{{
 		"cause: a new leader fires what the former leader had already fired.",
 }}
 
-// checkBuses judges each bus as a topic, with its rules as the subscriptions.
+// checkBuses checks each event bus as if it were a topic, with its rules as the subscriptions.
 func checkBuses(r *run, v *verdict) {
 	buses, found := *r, &verdict{property: v.property, counters: Counters{}}
 	buses.topics = newTopics(r.all, r.options.Buses)
@@ -47,10 +47,10 @@ func checkBuses(r *run, v *verdict) {
 // schedule is a CreateSchedule that may have taken effect, and the messages that it sent.
 type schedule struct {
 	*history.Operation
-	fired []occurrence // by due time
+	fired []occurrence // sorted by due time
 }
 
-// occurrence is one message of a schedule.
+// occurrence is a message that a schedule sent, with the time at which it was due.
 type occurrence struct {
 	arrival
 	due time.Time
@@ -58,13 +58,14 @@ type occurrence struct {
 
 func (s *schedule) first() time.Time { return time.Unix(int64(s.Level), 0).UTC() }
 
-// occursAt reports whether the schedule's expression includes a time.
+// occursAt reports whether the schedule has an occurrence at t.
 func (s *schedule) occursAt(t time.Time) bool {
 	since := t.Sub(s.first())
 	return since == 0 || since > 0 && s.Wait > 0 && since%s.Wait == 0
 }
 
-// after returns the occurrence that must fire next: those that were overdue have fired as one.
+// after returns the due time of the occurrence that must follow o. Occurrences that were already due when o fired are
+// coalesced into o.
 func (s *schedule) after(o occurrence) time.Time {
 	late := max(0, time.UnixMilli(o.message.SentAt).Sub(o.due))
 	return o.due.Add(late.Truncate(s.Wait) + s.Wait)
@@ -87,8 +88,8 @@ func (s *schedule) missing(horizon time.Time) (due []time.Time) {
 	return due
 }
 
-// newSchedules also returns the messages that no schedule explains, and when the last acknowledged
-// one-time schedule is due.
+// newSchedules collects the schedules in a history. It also returns the messages that no schedule explains, and the
+// horizon: the due time of the last acknowledged one-time schedule.
 func newSchedules(operations []history.Operation) (schedules []*schedule, strays []arrival, horizon time.Time) {
 	byBody, queues, seen := map[string]*schedule{}, map[string]bool{}, map[string]bool{}
 	for i := range operations {
@@ -127,7 +128,7 @@ func newSchedules(operations []history.Operation) (schedules []*schedule, strays
 	return schedules, strays, horizon
 }
 
-// Unfired returns how many occurrences the schedules still owe their queues.
+// Unfired returns the number of schedule occurrences that are expected but have not yet arrived in their queues.
 func Unfired(operations []history.Operation) (count int) {
 	schedules, _, horizon := newSchedules(operations)
 	for _, s := range schedules {

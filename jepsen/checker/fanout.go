@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// Undelivered returns how many copies the topics still owe their subscribers.
+// Undelivered returns the number of topic deliveries that are expected but have not yet reached their subscribers.
 func Undelivered(operations []history.Operation, topics map[string]Topic) (count int) {
 	for _, t := range newTopics(operations, topics) {
 		for _, s := range t.subscriptions {
@@ -21,7 +21,7 @@ func Undelivered(operations []history.Operation, topics map[string]Topic) (count
 	return count
 }
 
-// lacks reports whether a message is owed to the subscription, and has not come.
+// lacks reports whether the message of p must be delivered to the subscription, but has not arrived.
 func (s *subscription) lacks(p *publish) bool {
 	if p.done == history.Never || p.duplicate || len(s.copies[p]) > 0 || slices.ContainsFunc(s.posts[p], postAccepted) {
 		return false
@@ -97,7 +97,8 @@ func (s *subscription) checkFilter(v *verdict, p *publish) {
 	v.report(p.shownBy(got, held...), "%s was delivered %s to subscriber %s, which %s", p, when(got), s.name, describeSettings(held))
 }
 
-// describeSettings tells of the newest of the settings that may have held at a publish.
+// describeSettings describes, for a violation's text, the newest subscription setting that may have applied to a
+// publish.
 func describeSettings(held []*history.Operation) string {
 	if len(held) == 0 {
 		return "was not subscribed at the time of the publish"

@@ -8,8 +8,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// dedupKey is what a deduplication id is known by; group is "" where the scope
-// is the queue.
+// dedupKey is a deduplication ID with its scope. group is "" if the deduplication scope is the whole queue.
 type dedupKey struct{ queue, group, id string }
 
 func (r *run) dedupKey(o *history.Operation) dedupKey {
@@ -20,7 +19,7 @@ func (r *run) dedupKey(o *history.Operation) dedupKey {
 	return k
 }
 
-// origin is the send that stored the message, nil if nobody saw its body.
+// origin returns the send that stored the message, or nil if no client received its body.
 func (m *message) origin(r *run) *history.Operation {
 	if len(m.deliveries) == 0 {
 		return nil
@@ -28,9 +27,8 @@ func (m *message) origin(r *run) *history.Operation {
 	return r.sends[m.deliveries[0].delivery.Body]
 }
 
-// stored returns the interval in which the message was stored. Without a
-// hand-out, which tells the body, any unanswered send of its deduplication id
-// may have stored it.
+// stored returns the interval in which the message was stored. If no delivery reveals its body, any unanswered send
+// with the same deduplication ID may have stored it.
 func (m *message) stored(r *run) (from, until time.Duration) {
 	from, until = history.Never, history.Never
 	for _, o := range m.accepts {
@@ -50,7 +48,7 @@ func (m *message) stored(r *run) (from, until time.Duration) {
 	return from, until
 }
 
-// sequence is the message's SequenceNumber, "" if nobody was told.
+// sequence returns the message's SequenceNumber, or "" if no response contained it.
 func (m *message) sequence() history.Sequence {
 	if len(m.deliveries) > 0 {
 		return m.deliveries[0].delivery.Sequence
@@ -72,8 +70,7 @@ func (r *run) fifoMessages() map[string][]*message {
 	return queues
 }
 
-// checkSequence compares sequence numbers with each other, and with the times of
-// the sends.
+// checkSequence checks that sequence numbers are stable and unique, and increase in the order of the sends.
 func checkSequence(r *run, v *verdict) {
 	queues := r.fifoMessages()
 	for _, queue := range sortedKeys(queues) {
@@ -86,13 +83,13 @@ func checkSequence(r *run, v *verdict) {
 			}
 			bySequence[m.sequence()] = m
 		}
-		if r.sources[queue] == "" { // dead letters are numbered as they arrive
+		if r.sources[queue] == "" { // skip destinations of moves, which number messages in order of arrival
 			checkRising(r, v, messages)
 		}
 	}
 }
 
-// checkOneSequence checks that all answers tell the same number of the message.
+// checkOneSequence checks that all responses report the same sequence number for the message.
 func (m *message) checkOneSequence(v *verdict) {
 	want := m.sequence()
 	for _, o := range m.accepts {
@@ -108,8 +105,7 @@ func (m *message) checkOneSequence(v *verdict) {
 	}
 }
 
-// checkRising looks for a message that was certainly stored before another and
-// has a higher number.
+// checkRising reports a message that was certainly stored before another but has a higher sequence number.
 func checkRising(r *run, v *verdict, messages []*message) {
 	type life struct {
 		*message
@@ -137,9 +133,8 @@ func checkRising(r *run, v *verdict, messages []*message) {
 	}
 }
 
-// checkDedup looks for two messages of one deduplication id that were stored
-// within one window, and for sends that got the id of a message that has another
-// deduplication id, or whose window had ended.
+// checkDedup reports two messages with the same deduplication ID that were stored within one window. It also reports
+// sends that were dropped as duplicates of a message with a different deduplication ID or an expired window.
 func checkDedup(r *run, v *verdict) {
 	for _, messages := range r.byDedup() {
 		for i, m := range messages {
@@ -162,8 +157,8 @@ func checkDedup(r *run, v *verdict) {
 	}
 }
 
-// checkDuplicates holds the sends that got the id of m, which was stored by until,
-// against the one that stored it.
+// checkDuplicates checks that each send that returned m's ID has the original send's deduplication ID and falls within
+// the window. until is the latest time at which m was stored.
 func (m *message) checkDuplicates(r *run, v *verdict, until time.Duration) {
 	origin, window := m.origin(r), r.options.Queues[m.queue].DedupWindow
 	for _, o := range m.accepts {
@@ -186,8 +181,8 @@ func (m *message) dedupID() string {
 	return m.accepts[0].DedupID
 }
 
-// byDedup returns the messages of FIFO queues that share a deduplication id, in
-// the order of keys and then of the messages.
+// byDedup groups the messages of FIFO queues by deduplication ID. Groups and their members keep the order of
+// r.messages.
 func (r *run) byDedup() [][]*message {
 	var keys []dedupKey
 	byKey := map[dedupKey][]*message{}
@@ -197,7 +192,7 @@ func (r *run) byDedup() [][]*message {
 			sent = m.accepts[0]
 		}
 		if sent == nil || sent.DedupID == "" || sent.Queue != m.queue {
-			continue // checkPhantom's, or moved here
+			continue // either a phantom, which checkPhantom reports, or moved from another queue
 		}
 		k := r.dedupKey(sent)
 		if byKey[k] == nil {
@@ -212,19 +207,19 @@ func (r *run) byDedup() [][]*message {
 	return all
 }
 
-// groupMember is a message of a FIFO group at its place.
+// groupMember is a message in a FIFO message group, with bounds on when it and its predecessors left the queue.
 type groupMember struct {
 	*message
-	gone  time.Duration // it may have left the queue from then on
-	after time.Duration // all before it may be gone from then on
+	gone  time.Duration // earliest time at which this message may have left the queue
+	after time.Duration // earliest time at which all its predecessors may have left the queue
 }
 
-// group is a FIFO group in the order of sequence numbers.
+// group holds the messages of a FIFO message group, sorted by sequence number.
 type group []groupMember
 
-// groups returns the messages that were handed out, by queue and group, and the place
-// of each. Which group another one is in is not known for certain: it may have been
-// sent to several. That nobody sees it is checkLoss's.
+// groups returns the delivered FIFO messages by queue and message group. place maps a message to its index within its
+// group, and of maps it to the index of the group. Undelivered messages are left to checkLoss: their group is
+// uncertain, because they may have been sent to several groups.
 func (r *run) groups() (groups []group, place map[*message]int, of map[*message]int) {
 	type name struct{ queue, group string }
 	numbers := map[name]int{}
@@ -254,10 +249,9 @@ func (r *run) groups() (groups []group, place map[*message]int, of map[*message]
 	return groups, place, of
 }
 
-// checkOrder holds every hand-out of a FIFO queue against the messages that come
-// before it in its group: each of them is in the same answer, before it, or may
-// have been deleted by then. That is the lock, too: a message in flight is
-// neither, unless its own lease has ended, which is checkVisibility's.
+// checkOrder checks each FIFO delivery against the earlier messages of its group. Each of those must either precede it
+// in the same response, or possibly have been deleted by then. This also verifies the group lock, because a message in
+// flight meets neither condition unless it is redelivered, which checkVisibility checks.
 func checkOrder(r *run, v *verdict) {
 	groups, place, of := r.groups()
 	for i := range r.all {
@@ -285,8 +279,8 @@ func checkOrder(r *run, v *verdict) {
 	}
 }
 
-// holding returns a member that was not deleted before t and is not in the same
-// answer.
+// holding returns a message that blocks the group at time t: it cannot have left the queue yet, and is not in taken
+// (the current response). It returns nil if there is none.
 func (g group) holding(t time.Duration, taken map[*message]bool) *message {
 	for i := range g {
 		if g[i].gone >= t && !taken[g[i].message] {

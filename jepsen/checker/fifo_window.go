@@ -7,18 +7,17 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// windowSize is how many neighbours of a group are searched together.
+// windowSize is the number of consecutive messages of a FIFO group in one linearizability search.
 const windowSize = 6
 
-// windowState is what a sequential FIFO queue knows of these neighbours.
+// windowState is the state of one window of messages in a sequential model of a FIFO queue.
 type windowState [windowSize]struct {
 	stored, deleted bool
 	count           int
 }
 
-// checkWindows searches for an order of the sends, receives and deletes of each few
-// neighbours in a group. It knows no time, and leaves out queues from which messages go
-// in other ways.
+// checkWindows checks that the sends, receives and deletes in each window of a FIFO group are linearizable. The model
+// has no notion of time, and queues that take part in moves, purges or deletion are skipped.
 func checkWindows(r *run, v *verdict) {
 	groups, _, _ := r.groups()
 	for _, g := range groups {
@@ -39,12 +38,12 @@ func checkWindows(r *run, v *verdict) {
 
 func (g group) transitions(r *run) []transition[windowState] {
 	var all []transition[windowState]
-	taken := map[*history.Operation]*[windowSize]int{} // the receive counts in each answer
+	taken := map[*history.Operation]*[windowSize]int{} // for each receive, the receive counts in its response
 	for i, m := range g {
 		if send := m.origin(r); send != nil {
 			all = append(all, transition[windowState]{send, func(s windowState) (windowState, bool) { return s.store(i) }})
 		}
-		counts := map[string]int{} // by handle
+		counts := map[string]int{} // receive count of each receipt handle
 		for _, h := range m.deliveries {
 			if taken[h.Operation] == nil {
 				response := new([windowSize]int)
@@ -67,7 +66,7 @@ func (s windowState) store(i int) (windowState, bool) {
 	return s, s[i].stored
 }
 
-// receive fits if the answer has the first messages that are left, with higher counts.
+// receive applies a receive. It is valid if it returns the first undeleted messages, with increased receive counts.
 func (s windowState) receive(counts *[windowSize]int) (windowState, bool) {
 	fits, skipped := true, false
 	for i, count := range counts {
@@ -81,7 +80,7 @@ func (s windowState) receive(counts *[windowSize]int) (windowState, bool) {
 	return s, fits
 }
 
-// delete fits if the handle is the newest, or the message is gone already.
+// delete applies a delete. It is valid if it uses the newest receipt handle, or the message is already deleted.
 func (s windowState) delete(i, count int) (windowState, bool) {
 	s[i].deleted = s[i].deleted || s[i].count == count
 	return s, s[i].deleted

@@ -8,9 +8,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// checkHandle looks for refusals of handles of messages that certainly exist. A
-// standard queue honours any handle of a message; deleting one that is gone
-// succeeds as well.
+// checkHandle reports receipt handles that were rejected although their message certainly existed. A standard queue
+// accepts any handle of a message, and deleting an already deleted message also succeeds.
 func checkHandle(r *run, v *verdict) {
 	for _, m := range r.messages {
 		v.counters[HandlesAcrossNodes] += m.usesElsewhere()
@@ -34,15 +33,15 @@ func checkHandle(r *run, v *verdict) {
 	}
 }
 
-// refused reports whether the broker answered that the request is wrong, not
-// that it cannot serve it now, distrusts the caller or has no such queue.
+// refused reports whether the broker rejected the request as invalid. Unavailability, throttling, authorization errors
+// and a missing queue do not count.
 func refused(o *history.Operation) bool {
 	return o.Outcome == history.Fail && o.Status >= 400 && o.Status < 500 && o.Error != "RequestThrottled" &&
 		o.Error != history.NoSuchQueue && o.Status != http.StatusForbidden && o.Status != http.StatusTooManyRequests
 }
 
-// checkLiveHandles looks for handles that were refused while their leases
-// certainly lasted, and for handles that acted after that.
+// checkLiveHandles reports FIFO receipt handles that were rejected while their visibility timeout was certainly
+// running, or accepted after it had expired.
 func (m *message) checkLiveHandles(r *run, v *verdict) {
 	byHandle := map[string]*delivered{}
 	for _, h := range m.deliveries {
@@ -74,7 +73,7 @@ func (m *message) checkLiveHandles(r *run, v *verdict) {
 	}
 }
 
-// superseding returns a later hand-out than h that was answered by t, or nil.
+// superseding returns a delivery later than h whose response arrived by time t, or nil.
 func (m *message) superseding(h *delivered, t time.Duration) *delivered {
 	for _, later := range m.deliveries {
 		if later.delivery.Count > h.delivery.Count && later.Return <= t {
@@ -84,13 +83,13 @@ func (m *message) superseding(h *delivered, t time.Duration) *delivered {
 	return nil
 }
 
-// issuer returns the receive from which a delete or change of m has its handle.
+// issuer returns the receive that issued the receipt handle used by o, a delete or visibility change of m.
 func (m *message) issuer(o *history.Operation) *history.Operation {
 	i := slices.IndexFunc(m.deliveries, func(h *delivered) bool { return h.delivery.Handle == o.Handle })
 	return m.deliveries[i].Operation
 }
 
-// usesElsewhere counts how often a handle acted on another node than had issued it.
+// usesElsewhere counts the successful uses of a receipt handle on a node other than the one that issued it.
 func (m *message) usesElsewhere() (n int) {
 	for _, o := range slices.Concat(m.deletes, m.changes) {
 		if from := m.issuer(o).Node; o.Outcome == history.OK && from != "" && o.Node != "" && from != o.Node {
@@ -100,8 +99,8 @@ func (m *message) usesElsewhere() (n int) {
 	return n
 }
 
-// deletedBefore reports whether a delete other than o may have taken effect
-// before o returned: then o found nothing, and its answer says nothing.
+// deletedBefore reports whether a delete other than o may have taken effect before o returned. If so, o may have found
+// no message, and its response proves nothing.
 func (m *message) deletedBefore(o *history.Operation) bool {
 	return slices.ContainsFunc(m.deletes, func(d *history.Operation) bool {
 		return d != o && d.Outcome != history.Fail && d.Call < o.Return

@@ -7,21 +7,21 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// hold is a period in which a queue was paused or a group was parked. It is certain, unless an
+// hold is a period in which a queue was paused or a group was parked. The hold was certainly in force, unless an
 // earlier release (a resume or an unpark) with an unknown outcome took effect late.
 type hold struct {
-	*history.Operation               // that began it, at its Return
-	until              time.Duration // Never if nothing has ended it
+	*history.Operation               // the pause or park; the hold starts at its Return
+	until              time.Duration // end of the hold; Never if nothing has ended it
 }
 
-// holds are the consecutive holds of one queue or group.
+// holds lists the consecutive pauses of one queue, or the parks of one group.
 type holds struct {
 	periods []hold
-	unknown []*history.Operation // releases with an unknown outcome, by call
+	unknown []*history.Operation // resumes or unparks with an unknown outcome, sorted by call time
 }
 
-// findHolds takes the operations on a queue, or on one of its groups. A hold ends when a release or
-// the next hold is requested, so holds do not overlap.
+// findHolds returns the periods in which a queue was paused or one of its groups was parked. A hold ends when a release
+// or the next hold is requested, so holds do not overlap.
 func (r *run) findHolds(queue, group string, begin, release history.Kind) (h holds) {
 	var operations []*history.Operation
 	for _, o := range r.judged {
@@ -29,7 +29,7 @@ func (r *run) findHolds(queue, group string, begin, release history.Kind) (h hol
 			operations = append(operations, o)
 		}
 	}
-	var released time.Duration // the releases so far that succeeded had returned by then
+	var released time.Duration // latest return time of the successful releases so far
 	for i, o := range operations {
 		switch {
 		case o.Outcome == history.Info:
@@ -58,8 +58,8 @@ func (r *run) received(h *delivered) (from, until time.Duration) {
 	return max(from, h.Call), h.Return
 }
 
-// breaches calls report with the first delivery within each hold, among those to which the hold
-// applies. Each release with an unknown outcome excuses one hold.
+// breaches calls report for the first delivery within each hold for which applies returns true. Each resume or unpark
+// with an unknown outcome excuses one breached hold.
 func (r *run) breaches(h holds, messages []*message, applies func(hold, *message, *delivered) bool, report func(hold, *message, *delivered)) {
 	type breach struct {
 		*message
@@ -154,7 +154,7 @@ func checkPark(r *run, v *verdict) {
 	}
 }
 
-// occupied reports whether the group certainly had a message from a time on until m was stored.
+// occupied reports whether the group was certainly non-empty from the given time until m was stored.
 func (g group) occupied(r *run, from time.Duration, m *message) bool {
 	_, arrived := m.stored(r)
 	return slices.ContainsFunc(g, func(e groupMember) bool {
@@ -163,7 +163,7 @@ func (g group) occupied(r *run, from time.Duration, m *message) bool {
 	})
 }
 
-// checkParkAfter skips the drain, which removes the attribute.
+// checkParkAfter reports deliveries beyond ParkAfterReceives, except in the final drain, which removes that attribute.
 func (m *message) checkParkAfter(r *run, v *verdict) {
 	limit := r.options.Queues[m.queue].ParkAfterReceives
 	for _, h := range m.deliveries {

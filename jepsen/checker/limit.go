@@ -8,10 +8,10 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// latePolls is how many long polls in a row must be late. Fewer may be the machine's doing.
+// latePolls is how many consecutive late long polls make a violation. A slow machine could explain fewer.
 const latePolls = 10
 
-// checkLimits holds receives against their own limits and those of the queue.
+// checkLimits checks receives against their MaxNumberOfMessages, their wait time and the queue's in-flight limit.
 func checkLimits(r *run, v *verdict) {
 	for _, o := range r.judged {
 		limit := r.options.Queues[o.Queue].InFlightLimit
@@ -48,7 +48,7 @@ func checkWaits(r *run, v *verdict, empty []*history.Operation) {
 			continue
 		}
 		if len(late) > 0 && o.Call < late[len(late)-1].Return {
-			continue // one standstill makes all late that wait
+			continue // count overlapping polls once, because a single stall delays them all
 		}
 		if late = append(late, o); len(late) == latePolls {
 			v.report(shownBy(o, late...), "%d consecutive long polls of queue %s returned late without a fault: the last, %s, took %s s for a wait time of %s",
@@ -57,7 +57,7 @@ func checkWaits(r *run, v *verdict, empty []*history.Operation) {
 	}
 }
 
-// checkInFlight looks for a moment at which more leases than the limit certainly lasted.
+// checkInFlight reports an instant at which more than limit messages were certainly in flight.
 func checkInFlight(v *verdict, messages []*message, limit int) {
 	var begins []*delivered
 	var ends []time.Duration
@@ -84,20 +84,20 @@ func checkInFlight(v *verdict, messages []*message, limit int) {
 	}
 }
 
-// mayBeFull reports whether a receive may have met the limit of messages in flight.
+// mayBeFull reports whether the queue may have been at its in-flight limit during receive o.
 func (r *run) mayBeFull(o *history.Operation) bool {
 	room := r.options.Queues[o.Queue].InFlightLimit
 	if full, known := r.full[o]; known || room == 0 {
 		return full
 	}
 	q := r.queue(o.Queue)
-	unseen := 0 // hand-outs that there may have been
+	unseen := 0 // upper bound on the deliveries that no client saw
 	for _, u := range slices.Concat(q.unknown, q.anew) {
 		if u != o && u.Call <= o.Return && u.Return >= o.Call {
 			unseen += u.Max
 		}
 	}
-	waiting := r.unknownSends[o.Queue] // messages that these may have taken
+	waiting := r.unknownSends[o.Queue] // messages that the unseen deliveries may have taken
 	for _, m := range r.messagesOf(o.Queue) {
 		sent, _ := m.stored(r)
 		deleted := slices.ContainsFunc(m.deletes, func(d *history.Operation) bool { return d.Outcome == history.OK && d.Return < o.Call })
@@ -109,14 +109,14 @@ func (r *run) mayBeFull(o *history.Operation) bool {
 			waiting++
 		}
 	}
-	if r.sources[o.Queue] == "" { // what is moved arrives unseen
+	if r.sources[o.Queue] == "" { // no such bound for a destination of moves, whose arrivals are not recorded
 		unseen = min(unseen, waiting)
 	}
 	r.full[o] = room <= unseen
 	return r.full[o]
 }
 
-// mayBeInFlight reports whether a lease of m that somebody saw may have lasted during o.
+// mayBeInFlight reports whether an observed delivery or visibility change may have kept m in flight during o.
 func (r *run) mayBeInFlight(m *message, o *history.Operation) bool {
 	lasts := func(by *history.Operation) bool {
 		return by.Outcome != history.Fail && by.Call <= o.Return && o.Call <= r.overdue(by.Call, deadline(by.Return, r.visibility(by)))

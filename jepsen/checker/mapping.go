@@ -18,7 +18,7 @@ func (m *message) invocations() (operations []*history.Operation) {
 	return operations
 }
 
-// checkProcessed looks for messages that left their queue without a success. If the drain left
+// checkProcessed reports messages that left their queue although no invocation succeeded for them. If the drain left
 // messages in a queue, checkResidue reports that instead.
 func checkProcessed(r *run, v *verdict) {
 	emptied := map[string]*history.Operation{}
@@ -41,7 +41,7 @@ func checkProcessed(r *run, v *verdict) {
 	}
 }
 
-// coverRetries counts the invocations without a success after which the message came back.
+// coverRetries counts the unsuccessful invocations after which the message was redelivered.
 func (m *message) coverRetries(v *verdict) {
 	for i := 1; i < len(m.deliveries); i++ {
 		switch p := m.deliveries[i-1]; {
@@ -76,7 +76,7 @@ func checkInvocationOrder(r *run, v *verdict) {
 	groups, _, _ := r.groups()
 	for _, g := range groups {
 		settled := make([]time.Duration, len(g))
-		var all time.Duration // every message before g[i] was settled by then
+		var all time.Duration // time by which every message before g[i] had been processed successfully
 		for i, m := range g {
 			for _, h := range m.deliveries {
 				if all >= h.Call {
@@ -95,7 +95,7 @@ func checkInvocationOrder(r *run, v *verdict) {
 	}
 }
 
-// checkPrecede checks that each member was settled before an invocation with m, or precedes m in it.
+// checkPrecede checks that each message in g either succeeded before invocation h of m, or precedes m in h's batch.
 func (g group) checkPrecede(r *run, v *verdict, settled []time.Duration, m *message, h *delivered) {
 	position := func(m *message) int {
 		return slices.IndexFunc(h.Messages, func(d history.Delivery) bool { return d.MessageID == m.id })

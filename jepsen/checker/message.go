@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// checkPhantom compares each hand-out with the send that its body names.
+// checkPhantom checks each delivery against the send that its body identifies.
 func checkPhantom(r *run, v *verdict) {
 	for i := range r.all {
 		o := &r.all[i]
@@ -31,7 +31,7 @@ func checkPhantom(r *run, v *verdict) {
 	}
 }
 
-// phantom returns what is wrong with one hand-out, or "".
+// phantom describes how a delivery contradicts its send, or returns "" if it does not.
 func (r *run) phantom(m *message, h *delivered) string {
 	d := h.delivery
 	if _, err := history.ParseBody(d.Body); err != nil {
@@ -50,7 +50,7 @@ func (r *run) phantom(m *message, h *delivered) string {
 		return "it was sent to " + send.Queue
 	case send.Call > h.Return:
 		return fmt.Sprintf("it was sent later, %s", when(send))
-	case r.filledByTasks(m.queue): // they make new messages
+	case r.filledByTasks(m.queue): // move tasks create new messages, so the IDs need not match
 		return ""
 	case send.Outcome == history.OK && send.MessageID != m.id:
 		return "its send was acknowledged as " + send.MessageID
@@ -65,7 +65,7 @@ func digest(body string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// checkCopies looks for a body under two message ids in one queue.
+// checkCopies reports a body that appears under two message IDs in one queue.
 func checkCopies(r *run, v *verdict) {
 	owner := map[bodyKey]*message{}
 	for _, m := range r.messages {
@@ -80,8 +80,7 @@ func checkCopies(r *run, v *verdict) {
 	}
 }
 
-// checkTime holds the two timestamps of a message against those of its other
-// hand-outs.
+// checkTime checks that a message's sent and first-receive timestamps are the same in all its deliveries.
 func checkTime(r *run, v *verdict) {
 	for _, m := range r.messages {
 		for i := 1; i < len(m.deliveries); i++ {
@@ -97,8 +96,8 @@ func checkTime(r *run, v *verdict) {
 	}
 }
 
-// checkLoss looks for acknowledged messages that are gone although nobody can
-// have deleted them. It needs the drain.
+// checkLoss reports acknowledged messages that disappeared although no client can have deleted them. It runs only if
+// the queues were drained.
 func checkLoss(r *run, v *verdict) {
 	if !r.options.Drained {
 		return
@@ -130,7 +129,7 @@ func checkLoss(r *run, v *verdict) {
 	}
 }
 
-// lost says how an acknowledged message was lost, or "".
+// lost describes how an acknowledged message was lost, or returns "" if it was not.
 func (m *message) lost() string {
 	if min(m.deletable(), m.wiped) != history.Never {
 		return ""
@@ -148,8 +147,8 @@ func (m *message) lost() string {
 		when(last.Operation), last.delivery.Count)
 }
 
-// losses are the acknowledged sends of one process, and which are lost. Where
-// they lie tells much about the cause: the last ones before a fault, or a hole.
+// losses records the acknowledged sends of one client process, and which of them were lost. The pattern hints at the
+// cause: the losses may be the last sends before a fault, or a gap in the middle.
 type losses struct {
 	process int
 	sends   []*history.Operation
@@ -167,7 +166,7 @@ func (l *losses) add(send *history.Operation, lost bool) {
 	}
 }
 
-// maxStretches bounds a summary, which each loss repeats.
+// maxStretches limits the runs of lost and kept sends in a summary, because every loss report repeats the summary.
 const maxStretches = 20
 
 func (l *losses) summary() string {
@@ -194,14 +193,14 @@ func (l *losses) summary() string {
 	return fmt.Sprintf("process %d lost %d of %d acknowledged sends, in order: %s (X: consecutive lost sends)", l.process, len(l.lost), len(l.sends), strip.String())
 }
 
-// checkDelete looks for a hand-out that began after a delete was acknowledged.
+// checkDelete reports a delivery that started after a delete of the message was acknowledged.
 func checkDelete(r *run, v *verdict) {
 	for _, m := range r.messages {
 		for _, d := range m.deletes {
 			if d.Outcome != history.OK {
 				continue
 			}
-			if m.next != nil && d.Return < min(m.movable, m.next.firstSeen().Return) { // if it turned up first, it is in two queues: P13
+			if m.next != nil && d.Return < min(m.movable, m.next.firstSeen().Return) { // if it arrived before the delete, P13-move reports it
 				arrival := m.next.firstSeen()
 				v.report(m.shownBy(arrival, d), "%s was deleted %s, but appeared in queue %s %s", m, when(d), m.next.queue, when(arrival))
 			}
@@ -214,7 +213,7 @@ func checkDelete(r *run, v *verdict) {
 	}
 }
 
-// checkDelay looks for delayed messages that appeared too early or too late.
+// checkDelay reports delayed messages that became visible too early or too late.
 func checkDelay(r *run, v *verdict) {
 	for _, m := range r.messages {
 		if len(m.deliveries) == 0 {
@@ -223,7 +222,7 @@ func checkDelay(r *run, v *verdict) {
 		first := m.deliveries[0]
 		send := r.sends[first.delivery.Body]
 		if send == nil || send.Call > first.Return || send.Queue != m.queue {
-			continue // checkPhantom's, or moved here
+			continue // either a phantom, which checkPhantom reports, or moved from another queue
 		}
 		delay := send.Delay
 		if delay == history.QueueDefault {
@@ -246,7 +245,7 @@ func checkDelay(r *run, v *verdict) {
 	}
 }
 
-// checkResidue looks at the counters of each queue after the drain.
+// checkResidue checks that each queue's message counts are zero after the final drain.
 func checkResidue(r *run, v *verdict) {
 	if !r.options.Drained {
 		return

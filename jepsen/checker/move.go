@@ -8,10 +8,10 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// bodyKey finds a message whatever its id is in a queue.
+// bodyKey identifies a message in a queue by its body, because a move can change its ID.
 type bodyKey struct{ queue, body string }
 
-// onward returns the queues that the messages of one may pass after it, in order.
+// onward returns the chain of queues that messages can move through after queue, in order.
 func (r *run) onward(queue string) []string {
 	var way []string
 	for next := r.options.Queues[queue].MovesTo; next != "" && next != queue && !slices.Contains(way, next); next = r.options.Queues[next].MovesTo {
@@ -20,19 +20,19 @@ func (r *run) onward(queue string) []string {
 	return way
 }
 
-// leadsTo reports whether what is sent to one queue may be received from the other.
+// leadsTo reports whether a message sent to the first queue may be received from the second.
 func (r *run) leadsTo(from, to string) bool { return from == to || slices.Contains(r.onward(from), to) }
 
 func (r *run) filledByTasks(queue string) bool {
 	return r.sources[queue] != "" && r.receivesBefore(queue) == 0
 }
 
-// receivesBefore is the maxReceiveCount that fills a dead-letter queue; 0 for other queues.
+// receivesBefore returns the maxReceiveCount of a dead-letter queue's source queue, or 0 for any other queue.
 func (r *run) receivesBefore(queue string) int {
 	return r.options.Queues[r.sources[queue]].MaxReceiveCount
 }
 
-// followMoves links the stays of each message in its queues.
+// followMoves links each message to its record in the next queue in which it was seen, and sets movable.
 func (r *run) followMoves() {
 	arrived := map[bodyKey]*message{}
 	for name, q := range r.options.Queues {
@@ -67,7 +67,7 @@ func (m *message) body() string {
 	return m.accepts[0].Body
 }
 
-// final returns the message in the last queue in which it was seen.
+// final returns the message's record in the last queue in which it was seen.
 func (m *message) final() *message {
 	last := m
 	for last.next != nil && last.next != m {
@@ -76,7 +76,7 @@ func (m *message) final() *message {
 	return last
 }
 
-// firstTask returns when a move task out of a queue may first have run; Never if none can have.
+// firstTask returns the earliest time at which a move task out of queue may have run, or Never.
 func (r *run) firstTask(queue string) time.Duration {
 	first := history.Never
 	for _, o := range r.judged {
@@ -87,7 +87,7 @@ func (r *run) firstTask(queue string) time.Duration {
 	return first
 }
 
-// movable returns when m may first have been moved on: not while a lease lasted.
+// movable returns the earliest time at which m may have been moved, or Never. A message cannot move while in flight.
 func (r *run) movable(m *message, firstTask time.Duration) time.Duration {
 	count, free := 0, time.Duration(0)
 	if last := m.lastDelivery(); last != nil {
@@ -103,8 +103,7 @@ func (r *run) movable(m *message, firstTask time.Duration) time.Duration {
 	return free
 }
 
-// carried returns the receive count with which m entered its queue. One that is too low
-// is checkMaxReceives's.
+// carried returns the receive count with which m entered its queue. checkMaxReceives reports a count that is too low.
 func (m *message) carried(r *run) int {
 	count := r.receivesBefore(m.queue)
 	if count == 0 || len(m.deliveries) == 0 {
@@ -116,7 +115,7 @@ func (m *message) carried(r *run) int {
 	return min(count, m.deliveries[0].delivery.Count-1)
 }
 
-// checkMaxReceives looks for messages that became dead letters too late or too soon.
+// checkMaxReceives reports messages that moved to the dead-letter queue too early or too late.
 func checkMaxReceives(r *run, v *verdict) {
 	for _, m := range r.messages {
 		most := r.options.Queues[m.queue].MaxReceiveCount
@@ -138,7 +137,8 @@ func checkMaxReceives(r *run, v *verdict) {
 	}
 }
 
-// checkDeadLetter judges the arrival of a message that was seen count times in its queue.
+// checkDeadLetter checks m's arrival in the dead-letter queue. count is its last observed receive count in the source
+// queue, and most is maxReceiveCount.
 func (m *message) checkDeadLetter(r *run, v *verdict, count, most int) {
 	v.counters[DeadLetters]++
 	last, arrival := m.lastDelivery(), m.next.deliveries[0]
@@ -156,7 +156,7 @@ func (m *message) checkDeadLetter(r *run, v *verdict, count, most int) {
 	}
 }
 
-// checkMove looks for messages that were in two queues at once, or were moved by nobody.
+// checkMove reports messages that were in two queues at once, or that moved before any move task had started.
 func checkMove(r *run, v *verdict) {
 	for _, m := range r.messages {
 		last := m.lastDelivery()

@@ -7,8 +7,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// wipeable returns when m may first have gone with all else in its queue; Never if it
-// cannot have.
+// wipeable returns the earliest time at which a purge or queue deletion may have removed m, or Never.
 func (r *run) wipeable(m *message) time.Duration {
 	first := history.Never
 	if len(r.wipes[m.queue]) == 0 {
@@ -26,8 +25,8 @@ func (r *run) wipeable(m *message) time.Duration {
 	return first
 }
 
-// checkPurge looks for messages that outlived a purge or their queue. That later ones
-// stay is checkLoss's.
+// checkPurge reports messages that survived a purge or the deletion of their queue. checkLoss verifies that messages
+// sent afterwards are kept.
 func checkPurge(r *run, v *verdict) {
 	for _, queue := range sortedKeys(r.wipes) {
 		done := slices.DeleteFunc(slices.Clone(r.wipes[queue]), func(o *history.Operation) bool { return o.Outcome != history.OK })
@@ -50,10 +49,10 @@ func checkPurge(r *run, v *verdict) {
 	}
 }
 
-// checkPurgeWait holds the answer to a purge against the purges before it.
+// checkPurgeWait checks that purge o was rejected if it came too soon after an earlier purge, and only then.
 func checkPurgeWait(r *run, v *verdict, o *history.Operation) {
 	wait := r.options.Queues[o.Queue].PurgeWait
-	// The broker's time is in whole milliseconds, and this window is not lengthened.
+	// Allow for clock error: the broker counts whole milliseconds, and does not pad this window as it does others.
 	shortest := wait - (deadline(0, wait) - wait)
 	for _, p := range slices.Backward(r.wipes[o.Queue]) {
 		switch {

@@ -1,6 +1,6 @@
 package checker
 
-// queueProperties are the promises of queues.
+// queueProperties are the guarantees of queues.
 var queueProperties = []Property{
 	{
 		Name: "P1-loss", check: checkLoss, controlled: checkLoss,

@@ -10,19 +10,19 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// actions are the operations on a queue as a whole, as the API names them.
+// actions maps the operations on a whole queue to their SQS action names.
 var actions = map[history.Kind]string{
 	history.CreateQueue: "CreateQueue", history.DeleteQueue: "DeleteQueue", history.Purge: "PurgeQueue",
 	history.Set: "SetQueueAttributes", history.Get: "GetQueueAttributes", history.Tag: "TagQueue", history.ReadTag: "ListQueueTags",
 }
 
-// queueState is what a sequential broker knows of one name.
+// queueState is the state of one queue name in a sequential model of the broker.
 type queueState struct {
 	exists         bool
 	attribute, tag string
 }
 
-// apply returns the state after o, and whether o was answered as it had to be.
+// apply returns the state after o, and whether o's response is correct for state s.
 func (s queueState) apply(o *history.Operation) (queueState, bool) {
 	if !s.exists && o.Kind != history.CreateQueue {
 		return s, o.Error == history.NoSuchQueue
@@ -48,8 +48,8 @@ func (s queueState) apply(o *history.Operation) (queueState, bool) {
 	return s, ok
 }
 
-// shortLivedQueues returns, by name, the calls that tell or may have changed the state of
-// the queues that did not exist at first: those that the options do not name.
+// shortLivedQueues returns, by queue name, the calls that observed or may have changed the state of queues created
+// during the run. Those are the queues that Options.Queues does not list.
 func (r *run) shortLivedQueues() map[string][]transition[queueState] {
 	names := map[string][]transition[queueState]{}
 	for i := range r.all {
@@ -66,7 +66,7 @@ func (r *run) shortLivedQueues() map[string][]transition[queueState] {
 	return names
 }
 
-// checkQueueRegistry searches for an order of the calls on each name.
+// checkQueueRegistry checks that the calls on each queue name are linearizable.
 func checkQueueRegistry(r *run, v *verdict) {
 	names := r.shortLivedQueues()
 	for _, name := range sortedKeys(names) {
@@ -80,8 +80,8 @@ func checkQueueRegistry(r *run, v *verdict) {
 	checkLastingQueues(r, v)
 }
 
-// checkLastingQueues looks at the queues that existed from the start: they stay, and
-// their tags are registers.
+// checkLastingQueues checks the queues that existed from the start. They must exist until they are deleted, and their
+// tags must behave as linearizable registers.
 func checkLastingQueues(r *run, v *verdict) {
 	tags, vanished := map[string][]*history.Operation{}, map[string]bool{}
 	for _, o := range r.judged {
@@ -102,8 +102,8 @@ func checkLastingQueues(r *run, v *verdict) {
 	}
 }
 
-// checkQueueLists takes a list as a read of whether a queue exists, for each name by itself:
-// pages are read at different moments.
+// checkQueueLists treats a ListQueues response as a read of whether a queue exists. It checks each name separately,
+// because the pages of a listing are read at different times.
 func checkQueueLists(r *run, v *verdict) {
 	names := r.shortLivedQueues()
 	var lists []*history.Operation
@@ -112,7 +112,7 @@ func checkQueueLists(r *run, v *verdict) {
 			lists = append(lists, o)
 			for _, name := range o.Names {
 				if _, lasting := r.options.Queues[name]; !lasting && names[name] == nil {
-					names[name] = nil // nobody made it
+					names[name] = nil // listed but never created; add the name so that it is checked
 				}
 			}
 		}
@@ -121,7 +121,7 @@ func checkQueueLists(r *run, v *verdict) {
 	for _, name := range sortedKeys(names) {
 		transitions := slices.Concat(names[name], listings(name, names[name], lists))
 		o := firstImpossible(v, "queue "+name, transitions)
-		if o == nil || linearizableUntil(o.Return, names[name]) == porcupine.Illegal { // checkQueueRegistry's
+		if o == nil || linearizableUntil(o.Return, names[name]) == porcupine.Illegal { // checkQueueRegistry reports failures that need no listing
 			continue
 		}
 		where := shownBy(o, leadingTo(o, transitions)...)
@@ -137,8 +137,8 @@ func checkQueueLists(r *run, v *verdict) {
 	}
 }
 
-// listings returns what lists say of a name: all that show it, and those that do not from
-// the first call on it until a while after the last.
+// listings converts ListQueues responses into reads of whether the named queue exists. It uses every response that
+// includes the name. It uses those that omit it only from the first call on the queue until shortly after the last.
 func listings(name string, calls []transition[queueState], lists []*history.Operation) []transition[queueState] {
 	var reads []transition[queueState]
 	for _, o := range lists {

@@ -9,16 +9,16 @@ import (
 )
 
 const (
-	// recoveryTime is how long a node may fail all its clients without a fault to explain it.
+	// recoveryTime is how long a node may fail every request when no fault explains the failures.
 	recoveryTime = 10 * time.Second
-	// outageCalls is how many calls must fail in a row to show an outage.
+	// outageCalls is the number of consecutive failed calls that counts as an outage.
 	outageCalls = 5
-	// callLasts is how long after its start a fault can still make a call fail. The history
-	// does not say when a client gave up.
+	// callLasts is how long after a call starts a fault can still make it fail. It is assumed, because the history does
+	// not record when a client timed out.
 	callLasts = 5 * time.Second
 )
 
-// survivable are the faults that, when they hit a minority, must not keep the others from serving.
+// survivable lists the faults that must not stop the other nodes from serving if they affect only a minority.
 var survivable = []string{"kill", "pause", "cut", "power"}
 
 func checkRecovery(r *run, v *verdict) {
@@ -33,7 +33,7 @@ func checkRecovery(r *run, v *verdict) {
 
 // checkServes reports the first outage of a node that lasts too long.
 func (r *run) checkServes(v *verdict, node string) {
-	var failed []*history.Operation // in a row
+	var failed []*history.Operation // the current run of consecutive failed calls
 	for i := range r.all {
 		o := &r.all[i]
 		if o.Node != node || !o.Kind.ByClient() {
@@ -56,7 +56,7 @@ func (r *run) checkServes(v *verdict, node string) {
 	}
 }
 
-// excuses reports whether a fault in a span of time may have kept a node from serving.
+// excuses reports whether a fault between from and until may have kept the node from serving.
 func (c *cluster) excuses(node string, from, until time.Duration) bool {
 	return slices.ContainsFunc(c.faultsWithin(from, until), func(f *history.Operation) bool {
 		return !slices.Contains(survivable, f.Fault) || slices.Contains(f.Nodes, node) || 2*len(f.Nodes) >= len(c.byNode)

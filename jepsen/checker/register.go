@@ -9,12 +9,12 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// CheckRegister judges the writes and reads of one tag of a queue that exists
-// throughout. No value is written twice, and the tag is empty at first.
+// CheckRegister checks the writes and reads of one tag on a queue that exists throughout the run. It assumes that the
+// tag is initially empty, and that no value is written twice. The properties are:
 //
-//	R1-written  what is read was written, by a call that had begun and did not fail
-//	R2-fresh    no answer is older than its request: the history is linearizable
-//	R3-failure  a read that fails is a server error that says "not-applied"
+//   - R1-written: every value read was written by a call that had started and did not fail.
+//   - R2-fresh: no read is stale; that is, the history is linearizable.
+//   - R3-failure: a failed read returns a server error marked "not-applied".
 func CheckRegister(operations []history.Operation) []Violation {
 	v := &verdict{property: "R1-written"}
 	pointers := make([]*history.Operation, len(operations))
@@ -36,8 +36,8 @@ func CheckRegister(operations []history.Operation) []Violation {
 	return v.violations
 }
 
-// checkFresh uses that a history of distinct values is linearizable unless two of them must
-// each come before the other (Gibbons and Korach, "Testing Shared Memories", 1997).
+// checkFresh reports stale reads. A history of distinct values is linearizable unless there are two values that must
+// each precede the other (Gibbons and Korach, "Testing Shared Memories", 1997).
 func checkFresh(values []*registerValue, v *verdict) {
 	slices.SortStableFunc(values, func(a, b *registerValue) int { return cmp.Compare(a.firstReturn, b.firstReturn) })
 	for i, a := range values {
@@ -55,18 +55,17 @@ func checkFresh(values []*registerValue, v *verdict) {
 	}
 }
 
-// registerValue is what the write and the reads of one value tell together.
+// registerValue holds the time bounds that the write and the reads of one value establish.
 type registerValue struct {
 	text        string
-	written     time.Duration      // the call of its write
-	firstReturn time.Duration      // it had been stored by then; Never if it may not have been
-	lastCall    time.Duration      // it had not been replaced by then
-	first, last *history.Operation // which tell these two
-	write       *history.Operation // nil for the empty value
+	written     time.Duration      // call time of the write
+	firstReturn time.Duration      // time by which the value was certainly stored; Never if it may not have been
+	lastCall    time.Duration      // time until which the value was certainly not overwritten
+	first, last *history.Operation // the operations that determine firstReturn and lastCall
+	write       *history.Operation // nil for the initial, empty value
 }
 
-// registerValues returns the values that may have been stored, and reports reads of
-// others.
+// registerValues returns the values that may have been stored, and reports any read of another value as a violation.
 func registerValues(operations []*history.Operation, v *verdict) []*registerValue {
 	empty := &registerValue{written: -1, firstReturn: -1, lastCall: -1}
 	values, byText := []*registerValue{empty}, map[string]*registerValue{"": empty}

@@ -8,22 +8,20 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// postStall is how long the harness may stand still during the attempts of a message
-// before its endpoint is no witness: the broker may have given up on an attempt that the
-// endpoint saw late, or believes it has answered.
+// postStall is the limit on harness stalls during a message's delivery attempts. At or above it, the retries are not
+// checked, because the broker may have timed out an attempt that the endpoint saw late or believes it responded to.
 const postStall = 5 * time.Second
 
 func postAccepted(o *history.Operation) bool {
 	return o.Status >= http.StatusOK && o.Status < http.StatusMultipleChoices
 }
 
-// postFinal reports whether the endpoint's answer forbids another attempt.
+// postFinal reports whether the endpoint's response rules out a retry.
 func postFinal(o *history.Operation) bool {
 	return o.Status != 0 && o.Status != http.StatusTooManyRequests && o.Status < http.StatusInternalServerError
 }
 
-// delaysPosts reports whether a fault holds up packets on their way to the endpoint, so
-// that one attempt may arrive right before the next.
+// delaysPosts reports whether a fault delays packets to the endpoint, so that two attempts may arrive back to back.
 func delaysPosts(fault *history.Operation) bool {
 	return fault.Fault == "split" || fault.Fault == "cut-answers"
 }
@@ -46,8 +44,8 @@ func checkRetries(r *run, v *verdict) {
 	}
 }
 
-// checkSchedule holds the attempts of one message against the policy. Each leader may
-// leave one attempt unreported, so that many need not fit.
+// checkSchedule checks the delivery attempts of one message against the retry policy. A leader can fail before it
+// records an attempt, so one extra or early attempt is allowed per election.
 func (t *topic) checkSchedule(r *run, v *verdict, p *publish, posts []*history.Operation) {
 	last := posts[len(posts)-1]
 	v.counters[PostsRetried] += len(posts) - 1
@@ -76,7 +74,7 @@ func (t *topic) checkSchedule(r *run, v *verdict, p *publish, posts []*history.O
 	}
 }
 
-// earlyPosts returns the fewest attempts without which the others keep their distance.
+// earlyPosts returns the fewest attempts that must be removed for the rest to be at least RetryDelay apart.
 func (t *topic) earlyPosts(posts []*history.Operation) (early []*history.Operation) {
 	var due time.Duration
 	for _, o := range posts {
@@ -89,8 +87,9 @@ func (t *topic) earlyPosts(posts []*history.Operation) (early []*history.Operati
 	return early
 }
 
-// checkPermanentFailures goes by time and not by the number of attempts: the endpoint sees neither
-// those that fail on the way nor those that a circuit breaker holds back.
+// checkPermanentFailures reports a message that was dead-lettered before its retries can have run out. It uses time,
+// not the attempt count, because the endpoint does not see attempts that fail in transit or that a circuit breaker
+// blocks.
 func (t *topic) checkPermanentFailures(v *verdict, p *publish, posts []*history.Operation, letter *history.Operation) {
 	if slices.ContainsFunc(posts, func(o *history.Operation) bool { return postFinal(o) && !postAccepted(o) }) {
 		return

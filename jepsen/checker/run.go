@@ -11,21 +11,21 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// run is a history sorted by what it is about.
+// run is a history, indexed by message, queue and topic for the checks.
 type run struct {
 	options      Options
-	sends        map[string]*history.Operation // by body
-	messages     []*message                    // by key
+	sends        map[string]*history.Operation // keyed by message body
+	messages     []*message                    // sorted by queue and message ID
 	byKey        map[key]*message
-	receives     map[string]*receives              // by queue
+	receives     map[string]*receives              // keyed by queue name
 	repeats      map[dedupKey][]*history.Operation // sends to FIFO queues that may have been stored
-	attempts     map[attemptKey]bool               // receives from FIFO queues without an answer
-	disturbances []disturbance                     // by beginning
-	sources      map[string]string                 // by queue: from which its messages are moved
-	wipes        map[string][]*history.Operation   // by queue: purges and deletions that may have taken effect
-	full         map[*history.Operation]bool       // what mayBeFull has found
-	unknownSends map[string]int                    // by queue
-	judged       []*history.Operation              // those on the queues of the options
+	attempts     map[attemptKey]bool               // attempt IDs of FIFO receives with an unknown outcome
+	disturbances []disturbance                     // faults and stalls, sorted by start time
+	sources      map[string]string                 // maps the destination queue of moves to its source queue
+	wipes        map[string][]*history.Operation   // per queue, the purges and deletions that may have taken effect
+	full         map[*history.Operation]bool       // cached results of mayBeFull
+	unknownSends map[string]int                    // number of sends with an unknown outcome, per queue
+	judged       []*history.Operation              // operations on the queues in options.Queues
 	all          []history.Operation
 	topics       []*topic
 	cluster      *cluster
@@ -33,18 +33,18 @@ type run struct {
 
 type key struct{ queue, id string }
 
-// attemptKey is what receives have in common that are the same attempt.
+// attemptKey identifies the FIFO receives that share a ReceiveRequestAttemptId.
 type attemptKey struct{ queue, attempt string }
 
-// receives are the receives of one queue that say something besides what they
-// handed out.
+// receives holds those receives of one queue that matter to the checks for reasons other than the messages they
+// returned.
 type receives struct {
-	unknown []*history.Operation // Info, by call
-	empty   []*history.Operation // OK and without messages, by call
-	anew    []*history.Operation // OK, and may have been started anew
+	unknown []*history.Operation // receives with an unknown outcome, sorted by call time
+	empty   []*history.Operation // successful receives without messages, sorted by call time
+	anew    []*history.Operation // successful receives that may have been re-executed; see Options.Cluster
 }
 
-// unknownBefore returns how many receives without an answer were called before t.
+// unknownBefore returns the number of receives with an unknown outcome that were called before t.
 func (r *receives) unknownBefore(t time.Duration) int { return calledBefore(r.unknown, t) }
 
 // calledBefore returns how many of the operations, which are sorted by call, were called before t.
@@ -55,27 +55,27 @@ func calledBefore(operations []*history.Operation, t time.Duration) int {
 	return n
 }
 
-// message is everything that a history tells about one message in one queue.
+// message holds everything that a history records about one message in one queue.
 type message struct {
 	key
 	send       *history.Operation // the acknowledged send; nil if there is none
-	deliveries []*delivered       // by receive count
+	deliveries []*delivered       // sorted by receive count
 	deletes    []*history.Operation
 	changes    []*history.Operation
-	accepts    []*history.Operation // all acknowledged sends that got its id
+	accepts    []*history.Operation // all acknowledged sends that returned this message's ID
 
-	wiped    time.Duration // it was not purged before, nor its queue deleted; Never if it cannot have been
-	movable  time.Duration // it was not moved to another queue before; likewise
-	next     *message      // the same in the next queue in which it was seen
+	wiped    time.Duration // earliest time a purge or queue deletion may have removed it, or Never
+	movable  time.Duration // earliest time it may have moved to another queue, or Never
+	next     *message      // this message's record in the next queue in which it was seen
 	previous *message
 }
 
 func (m *message) String() string { return "message " + m.id + " of queue " + m.queue }
 
-// gone returns when the message may first have left its queue; Never if it cannot have.
+// gone returns the earliest time at which the message may have left its queue, or Never.
 func (m *message) gone() time.Duration { return min(m.deletable(), m.wiped, m.movable) }
 
-// firstSeen returns the first answer that tells of the message.
+// firstSeen returns the send or receive whose response first mentioned the message.
 func (m *message) firstSeen() *history.Operation {
 	responses := slices.Clone(m.accepts)
 	for _, h := range m.deliveries {
@@ -84,7 +84,7 @@ func (m *message) firstSeen() *history.Operation {
 	return slices.MinFunc(responses, func(a, b *history.Operation) int { return cmp.Compare(a.Return, b.Return) })
 }
 
-// lastDelivery is nil if there is none.
+// lastDelivery returns the delivery with the highest receive count, or nil if there is none.
 func (m *message) lastDelivery() *delivered {
 	if len(m.deliveries) == 0 {
 		return nil
@@ -92,7 +92,7 @@ func (m *message) lastDelivery() *delivered {
 	return m.deliveries[len(m.deliveries)-1]
 }
 
-// deletable returns when a delete may first have taken effect; Never if none can.
+// deletable returns the earliest time at which a delete of the message may have taken effect, or Never.
 func (m *message) deletable() time.Duration {
 	first := history.Never
 	for _, d := range m.deletes {
@@ -103,18 +103,18 @@ func (m *message) deletable() time.Duration {
 	return first
 }
 
-// delivered is one message in one answer.
+// delivered is one delivery of a message, in the response to a receive.
 type delivered struct {
-	*history.Operation // the receive
+	*history.Operation // the receive that returned the message
 	delivery           *history.Delivery
 	visibility         time.Duration
-	renewable          bool          // an attempt without an answer may begin the lease anew at any time
-	earliest           time.Duration // it was not handed out before
-	end                time.Duration // its deadline was not before
-	latest             time.Duration // its deadline was not after; Never if unknown
+	renewable          bool          // an unanswered receive with the same attempt ID may restart the timeout at any time
+	earliest           time.Duration // earliest possible time of the delivery
+	end                time.Duration // earliest possible expiry of the visibility timeout
+	latest             time.Duration // latest possible expiry of the visibility timeout; Never if unknown
 }
 
-// receive is nil if h is.
+// receive returns the receive operation of the delivery, or nil if h is nil.
 func (h *delivered) receive() *history.Operation {
 	if h == nil {
 		return nil
@@ -169,7 +169,7 @@ func newRun(operations []history.Operation, o Options) *run {
 	return r
 }
 
-// only returns the run of the operations on some queues.
+// only returns a run that is restricted to the operations on the given queues, plus faults and stalls.
 func (r *run) only(queues map[string]Queue) *run {
 	var operations []history.Operation
 	for i := range r.all {
@@ -239,7 +239,7 @@ func (r *run) addReceive(o *history.Operation, handles map[string]*message) {
 	}
 }
 
-// visibility is how long the leases are that a receive grants.
+// visibility returns the visibility timeout that operation o sets: its own, or else the queue's default.
 func (r *run) visibility(o *history.Operation) time.Duration {
 	if o.Visibility == history.QueueDefault {
 		return r.options.Queues[o.Queue].VisibilityTimeout

@@ -12,18 +12,18 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// searchLimit bounds the search for an order of one short history.
+// searchLimit is the timeout of one linearizability search.
 const searchLimit = 30 * time.Second
 
-// transition is an operation as a sequential model with the state S sees it.
+// transition is an operation, with its effect on a sequential model whose state has type S.
 type transition[S comparable] struct {
 	*history.Operation
-	// apply returns the state after it, and whether its answer fits the state before.
+	// apply returns the state after the operation, and whether its response is valid in the given state.
 	apply func(S) (next S, fits bool)
 }
 
-// firstImpossible returns the first answer that no order of the operations explains, from
-// the zero state on; nil if there is none. what names the history if that is not decided.
+// firstImpossible returns the first operation whose response no linearization from the zero state explains, or nil. If
+// the search times out, it records the history as undecided, using what as its description.
 func firstImpossible[S comparable](v *verdict, what string, transitions []transition[S]) *history.Operation {
 	switch linearizableUntil(history.Never-1, transitions) {
 	case porcupine.Ok:
@@ -38,9 +38,9 @@ func firstImpossible[S comparable](v *verdict, what string, transitions []transi
 	return responded[first].Operation
 }
 
-// linearizableUntil judges the history as it was at a time. An operation without an answer
-// either changes the state or comes after a mark at the end: to try it in every place
-// where it does nothing would double the search with each of them.
+// linearizableUntil checks the history as it stood at time end. An operation without a response must either change the
+// state or be ordered after a final marker. Trying it at every position where it has no effect would double the search
+// space for each such operation.
 func linearizableUntil[S comparable](end time.Duration, transitions []transition[S]) porcupine.CheckResult {
 	type mark struct{}
 	operations := []porcupine.Operation{{Input: mark{}, Call: int64(history.Never - 1), Return: int64(history.Never)}}
@@ -70,7 +70,7 @@ func linearizableUntil[S comparable](end time.Duration, transitions []transition
 	}, operations, searchLimit)
 }
 
-// leadingTo returns the operations that were called before o was answered.
+// leadingTo returns the operations that were called before o returned.
 func leadingTo[S comparable](o *history.Operation, transitions []transition[S]) []*history.Operation {
 	var before []*history.Operation
 	for _, t := range transitions {

@@ -9,44 +9,44 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// topic is everything that a history tells about one of Options.Topics.
+// topic holds everything that a history records about one topic in Options.Topics.
 type topic struct {
 	Topic
-	publishes     []*publish // by call
+	publishes     []*publish // sorted by call time
 	byBody        map[string]*publish
 	subscriptions []*subscription
-	strays        []arrival // with bodies that were not published
+	strays        []arrival // deliveries that match no publish
 }
 
-// publish is a Publish and what came of it.
+// publish is a Publish operation, with what is known about its effect.
 type publish struct {
 	*history.Operation
-	done      time.Duration // it had taken effect by then; Never if it may not have
-	id        string        // of its message, as acknowledged or delivered
-	duplicate bool          // FIFO: its id is that of another publish's message
+	done      time.Duration // time by which the publish certainly took effect; Never if it may not have
+	id        string        // message ID, from the acknowledgment or a delivery
+	duplicate bool          // FIFO: the publish was deduplicated to another publish's message
 }
 
 func (p *publish) String() string {
 	return fmt.Sprintf("message %s (attribute level=%d, published %s)", cmp.Or(p.id, "without a known ID"), p.Level, when(p.Operation))
 }
 
-// shownBy places a violation about the message at o.
+// shownBy returns a Violation for p's message at operation o, with others and the publish as further evidence.
 func (p *publish) shownBy(o *history.Operation, others ...*history.Operation) Violation {
 	where := shownBy(o, append(slices.Clip(others), p.Operation)...)
 	where.Message = p.id
 	return where
 }
 
-// subscription is a queue or endpoint, however often it was subscribed.
+// subscription is one subscriber (a queue or an endpoint), across all the times that it was subscribed.
 type subscription struct {
 	name      string
-	settings  []filterSetting // by call
+	settings  []filterSetting // sorted by call time
 	posts     map[*publish][]*history.Operation
-	copies    map[*publish][]arrival // in its queue, or its dead-letter queue
-	collected []arrival              // all copies, as they were first seen
+	copies    map[*publish][]arrival // copies seen in the subscriber's queue or dead-letter queue
+	collected []arrival              // all copies, in the order in which they were first seen
 }
 
-// arrival is a Post, or a message in the answer to a Collect.
+// arrival is a delivery to a subscriber: an HTTP Post, or a message that a Collect received from a queue.
 type arrival struct {
 	*history.Operation
 	message *history.Delivery // nil for a Post
@@ -55,10 +55,10 @@ type arrival struct {
 // filterSetting is a Subscribe, SetFilter or Unsubscribe that may have taken effect.
 type filterSetting struct {
 	*history.Operation
-	replaced time.Duration // it no longer held by then; Never if it still may
+	replaced time.Duration // time by which this setting was certainly replaced; Never if it may still apply
 }
 
-// newTopics sorts the operations on the known topics, and returns these by name.
+// newTopics groups the operations by topic, and returns the known topics sorted by name.
 func newTopics(operations []history.Operation, known map[string]Topic) []*topic {
 	var topics []*topic
 	byName := map[string]*topic{}
@@ -66,7 +66,7 @@ func newTopics(operations []history.Operation, known map[string]Topic) []*topic 
 		byName[name] = &topic{Topic: known[name], byBody: map[string]*publish{}}
 		topics = append(topics, byName[name])
 	}
-	// A long poll is called before the publishes that it collects: hence two passes.
+	// Two passes are needed, because a long poll can be called before the publishes whose messages it returns.
 	for _, add := range []func(*topic, *history.Operation){(*topic).addRequest, (*topic).addArrivals} {
 		for i := range operations {
 			if o := &operations[i]; byName[o.Topic] != nil && o.Outcome != history.Fail {
@@ -121,7 +121,8 @@ func (t *topic) addArrivals(o *history.Operation) {
 	}
 }
 
-// arrived returns the publish that an arrival at a time proves; nil if there is none.
+// arrived returns the publish that explains an arrival at the given time, and notes that it had taken effect by then.
+// If there is none, it records the arrival as a stray and returns nil.
 func (t *topic) arrived(a arrival, body, id string, at time.Duration) *publish {
 	p := t.byBody[body]
 	if p == nil || at < p.Call || id != "" && p.id != "" && id != p.id {
@@ -132,8 +133,8 @@ func (t *topic) arrived(a arrival, body, id string, at time.Duration) *publish {
 	return p
 }
 
-// markDuplicates leaves one publish of each message of a FIFO topic unmarked: that whose
-// body arrived, or else the first.
+// markDuplicates marks all publishes of each FIFO message as duplicates except the original, which is the publish whose
+// body was delivered, or else the first.
 func (t *topic) markDuplicates() {
 	if t.DedupWindow == 0 {
 		return
@@ -149,8 +150,8 @@ func (t *topic) markDuplicates() {
 	}
 }
 
-// boundSettings works out until when each setting may hold. One without an answer may take
-// effect at any time, unless it names an ARN that has been unsubscribed.
+// boundSettings computes until when each subscription setting may apply. A setting with an unknown outcome may take
+// effect at any time, unless its subscription ARN has been unsubscribed.
 func (s *subscription) boundSettings() {
 	for i := range s.settings {
 		setting := &s.settings[i]
@@ -165,8 +166,8 @@ func (s *subscription) boundSettings() {
 	}
 }
 
-// wants reports whether the subscription may have matched a publish, and whether it must
-// have, with the settings that may have held then.
+// wants reports whether the subscription may have matched publish p, and whether it must have. held lists the settings
+// that may have applied at the time.
 func (s *subscription) wants(p *publish) (may, must bool, held []*history.Operation) {
 	subscribed, all := false, true
 	for _, setting := range s.settings {

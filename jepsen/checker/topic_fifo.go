@@ -18,11 +18,11 @@ func checkTopicOrder(r *run, v *verdict) {
 	}
 }
 
-// checkOrder relies on one client collecting a queue, and deleting only what it has seen:
-// then it first sees the messages of a group in the order of the queue.
+// checkOrder checks the order in which a subscriber received each group. It assumes that a single client drains the
+// queue and deletes only what it has seen, so that the client first sees a group's messages in queue order.
 func (t *topic) checkOrder(v *verdict, s *subscription) {
-	previous := map[string]arrival{} // by group
-	newest := map[string]*publish{}  // by group: of those seen, the last to be called
+	previous := map[string]arrival{} // the previous arrival in each message group
+	newest := map[string]*publish{}  // per message group, the latest-called publish seen so far
 	for _, a := range s.collected {
 		p := t.byBody[a.message.Body]
 		before, later := previous[p.Group], newest[p.Group]
@@ -72,7 +72,7 @@ func checkTopicDedup(r *run, v *verdict) {
 	}
 }
 
-// checkWindow judges the publishes that have one deduplication id.
+// checkWindow checks publishes that share a deduplication ID against the deduplication window.
 func (t *topic) checkWindow(r *run, v *verdict, publishes []*publish) {
 	var originals []*publish
 	for _, p := range publishes {
@@ -98,8 +98,8 @@ func (t *topic) checkWindow(r *run, v *verdict, publishes []*publish) {
 	}
 }
 
-// acceptedWithin bounds when the message with an id came to be. A publish of which nothing
-// is known may have made it.
+// acceptedWithin returns the interval in which the topic accepted the message with the given ID. Any publish whose
+// message ID is unknown may have created that message.
 func acceptedWithin(publishes []*publish, id string) (from, until time.Duration) {
 	from, until = history.Never, history.Never
 	for _, p := range publishes {

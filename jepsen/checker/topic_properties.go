@@ -1,6 +1,6 @@
 package checker
 
-// The counters of topics.
+// Names of the coverage counters for topics.
 const (
 	CopiesInQueues      = "publishes copied to queues"
 	FilteredOut         = "copies filtered out"
@@ -14,7 +14,7 @@ const (
 	TopicLists          = "lists of topics"
 )
 
-// topicProperties returns the promises of topics.
+// topicProperties returns the guarantees of topics.
 func topicProperties() []Property {
 	return []Property{{
 		Name: "P14-fanout", check: checkFanOut,

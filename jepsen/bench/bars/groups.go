@@ -10,11 +10,11 @@ import (
 	"holdfast.internal/jepsen/bench/turn"
 )
 
-// defaultGroups measure the cost of a message on one node and on three.
+// defaultGroups selects the rows that measure the cost of a message on one node and on three nodes.
 const defaultGroups = "send,batch,cycle,three"
 
-// group measures one round of related rows. It adds each row to all columns or to none, which
-// keeps the rounds paired.
+// group is a set of related table rows. measure runs one round, and adds each row to all columns or to none, so that
+// the rounds stay paired across binaries.
 type group struct {
 	name    string
 	measure func(*rig, context.Context) error
@@ -35,7 +35,7 @@ var groups = []group{
 	{"idle", (*rig).idle},
 }
 
-// cost measures what a message costs, summed over the nodes.
+// cost returns a function that measures the per-message cost of workload w, summed over the nodes.
 func cost(w workload) func(*rig, context.Context) error {
 	return func(r *rig, ctx context.Context) error {
 		samples, err := r.run(ctx, w)
@@ -59,7 +59,7 @@ func cost(w workload) func(*rig, context.Context) error {
 	}
 }
 
-// leader splits the cost of a send between the leader and its followers.
+// leader measures the CPU cost of a send separately for the leader and its followers.
 func (r *rig) leader(ctx context.Context) error {
 	for _, client := range []string{bench.Raw, bench.Standard} {
 		w := workload{phase: "send", nodes: 3, leaderOnly: true, client: client}
@@ -144,8 +144,8 @@ func (r *rig) tail(ctx context.Context) error {
 	return nil
 }
 
-// halfRate records the p99 at half of the slowest column's peak throughput, and returns the
-// turns at the peak.
+// halfRate records the p99 latency at half of the slowest binary's peak throughput. It returns the samples that were
+// taken at peak throughput.
 func (r *rig) halfRate(ctx context.Context, w workload) ([]sample, error) {
 	peak, err := r.run(ctx, w)
 	if err != nil {
@@ -188,7 +188,7 @@ func (r *rig) idleUsage(ctx context.Context, binary string) (u turn.Usage, err e
 		return u, err
 	}
 	defer func() { err = errors.Join(err, d.close()) }()
-	// The load creates the queues and never runs.
+	// NewLoad is called only to create the queues. The load is never run.
 	if _, err := bench.NewLoad(ctx, bench.Options{Endpoints: d.Endpoints[:1], Queues: 1000}, "send"); err != nil {
 		return u, err
 	}

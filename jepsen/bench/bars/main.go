@@ -1,5 +1,5 @@
-// Command bars measures what a message costs in a build, and compares that with an older build
-// in interleaved turns (make bench-bars). Progress goes to stderr, and the table to stdout.
+// Command bars measures the per-message cost of a binary, and compares it with an older binary in interleaved runs
+// (make bench-bars). Progress goes to stderr, and the table to stdout.
 package main
 
 import (
@@ -18,8 +18,8 @@ import (
 )
 
 type options struct {
-	build    string // also provides the echo server
-	older    string // empty without a comparison
+	build    string // path of the binary to measure, which also provides the echo server
+	older    string // path of the binary to compare with; empty for no comparison
 	groups   []group
 	rounds   int
 	duration time.Duration
@@ -45,7 +45,7 @@ func parse(arguments []string) (o options, err error) {
 	only := flags.String("only", defaultGroups, "`groups` of rows, among "+groupNames()+"; three selects three-*")
 	flags.IntVar(&o.rounds, "rounds", 6, "how often each row is measured")
 	seconds := flags.Float64("seconds", 5, "duration of each binary's turn")
-	_ = flags.Parse(arguments) // it exits on an error
+	_ = flags.Parse(arguments) // ExitOnError makes Parse exit instead of returning an error
 	o.duration = time.Duration(*seconds * float64(time.Second))
 	if flags.NArg() > 0 {
 		return o, fmt.Errorf("unexpected argument %q; select rows with -only", flags.Arg(0))
@@ -62,8 +62,8 @@ func parse(arguments []string) (o options, err error) {
 	return o, err
 }
 
-// selectGroups returns each group in a comma-separated list once. A name also selects the
-// groups that extend it with a hyphen.
+// selectGroups returns the groups named in a comma-separated list, without duplicates. A name also matches as a prefix
+// before a hyphen: "three" selects "three-send".
 func selectGroups(list string) ([]group, error) {
 	unselected := slices.Clone(groups)
 	var selected []group

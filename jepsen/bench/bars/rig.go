@@ -16,18 +16,18 @@ import (
 // for the kernel's threads, which do part of the nodes' disk I/O.
 const maxOtherWork = 0.05
 
-// rig is one run of the command.
+// rig holds the state of one run of the bars command.
 type rig struct {
 	options
 	progress io.Writer
 	start    time.Time
 	round    int
-	columns  []*column // in the order of this round
+	columns  []*column // the binaries, in the order in which they run in this round
 	syncs    []float64 // p50 of fdatasync before each turn, in microseconds
-	others   []float64 // turn.Usage.Others of each turn
+	others   []float64 // share of the cores that other processes used in each turn
 }
 
-// sample is the turn of one column.
+// sample is the result of one turn (timed run) of one binary.
 type sample struct {
 	turn.Outcome
 	*column
@@ -38,8 +38,8 @@ type sample struct {
 // cost returns the microseconds of CPU time per message, summed over the nodes.
 func (s sample) cost() float64 { return turn.Microseconds(s.TotalCPU()) / float64(s.Messages) }
 
-// compare continues after a failed turn, and returns the failures at the end. If it is
-// interrupted, it writes the results so far.
+// compare runs all rounds and writes the table. It continues after a failed turn, and returns the failures at the end.
+// If it is interrupted, it writes the results so far.
 func (o options) compare(ctx context.Context, out, progress io.Writer) (err error) {
 	r := &rig{options: o, progress: progress, start: time.Now()}
 	columns := []*column{{name: "build", binary: o.build}}
@@ -97,7 +97,7 @@ func (r *rig) run(ctx context.Context, workloads ...workload) (_ []sample, err e
 	for i := range samples {
 		s := &samples[i]
 		s.Outcome, r.syncs = outcomes[i], append(r.syncs, turn.Microseconds(s.sync))
-		if !s.workload.echo { // the echo server is not watched, and would count as another process
+		if !s.workload.echo { // the echo server's CPU time is not tracked, so it would count as interference
 			r.logTurn(s.column, fmt.Sprintf("%s: %.0f messages/s, %.1f CPU µs/message", s.workload, s.Rate(), s.cost()), s.Usage)
 		}
 	}
@@ -113,7 +113,7 @@ func (r *rig) logTurn(c *column, result string, u turn.Usage) {
 	_, _ = fmt.Fprintf(r.progress, "%4.0f s  round %d of %d  %-7s  %s\n", time.Since(r.start).Seconds(), r.round+1, r.rounds, c.name, result)
 }
 
-// conditions describes the machine during the turns.
+// conditions returns a note on the disk latency and on interference from other processes during the turns.
 func (r *rig) conditions() string {
 	var b strings.Builder
 	if len(r.syncs) > 0 {

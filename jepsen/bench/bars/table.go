@@ -16,7 +16,7 @@ type row struct{ workload, measurement string }
 type column struct {
 	name, binary string
 	rows         []row             // in the order of their first values
-	values       map[row][]float64 // one for each round
+	values       map[row][]float64 // one value per round
 }
 
 func (c *column) add(workload, measurement string, value float64) {
@@ -30,7 +30,7 @@ func (c *column) add(workload, measurement string, value float64) {
 	c.values[r] = append(c.values[r], value)
 }
 
-// table returns Markdown: the values of each column, and the ratios of the first to the others.
+// table returns a Markdown table with the values of each column, and the ratios of the first column to the others.
 func table(columns []*column) string {
 	first, others := columns[0], columns[1:]
 	if len(first.rows) == 0 {

@@ -22,14 +22,14 @@ import (
 
 // workload describes the nodes and the requests of one turn.
 type workload struct {
-	phase       string  // one of bench.NewLoad
+	phase       string  // a phase that bench.NewLoad accepts
 	nodes       int     // 1 or 3
-	leaderOnly  bool    // otherwise the connections are spread over all nodes
+	leaderOnly  bool    // connect only to the leader, instead of to all nodes
 	signed      bool    // the nodes verify the signatures of a root key
 	echo        bool    // an echo server responds in place of the nodes
 	client      string  // default bench.Raw
 	connections int     // default 64
-	pace        float64 // see turn.Turn
+	pace        float64 // target rate; see turn.Turn.Pace
 }
 
 // String returns the label of the workload in the table.
@@ -57,7 +57,7 @@ func (w workload) String() string {
 	return name
 }
 
-// deployment is the nodes of one turn. No turn inherits another's backlog, snapshots or garbage.
+// deployment holds the new nodes of one turn, so that no turn inherits another's backlog, snapshots or garbage.
 type deployment struct {
 	turn.Holdfast
 	dir    string
@@ -95,7 +95,8 @@ func deploy(ctx context.Context, binary string, w workload) (d deployment, err e
 
 func (d deployment) close() error { return errors.Join(d.Kill(), os.RemoveAll(d.dir)) }
 
-// load prepares the requests of w for one of the turns that are interleaved.
+// load prepares the requests of workload w. turns is the number of interleaved turns, which the connections must
+// outlast.
 func (d deployment) load(ctx context.Context, w workload, o options, turns int) (bench.Load, error) {
 	endpoints := d.Endpoints
 	if w.leaderOnly {

@@ -12,26 +12,26 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// The load of every broker.
+// Load parameters, which are the same for every broker.
 const (
 	publishers = 64
 	bodySize   = 1024
 	batchSize  = 10
-	prefetch   = 300 // for each consumer of RabbitMQ and NATS
+	prefetch   = 300 // prefetch limit of each RabbitMQ and NATS consumer
 
-	// With separate producers and consumers. RabbitMQ is faster with few consumers, whereas
-	// an SQS consumer has only one batch in flight.
+	// These settings apply to workloads with separate producers and consumers. RabbitMQ is faster with few consumers,
+	// whereas SQS needs many, because each has only one batch in flight.
 	producers     = 32
 	pollConsumers = 32
 	pushConsumers = 2
-	maxBacklog    = 1000 // messages that were sent and not yet acknowledged
+	maxBacklog    = 1000 // limit on messages sent but not yet acknowledged
 )
 
-// work is a workload.
+// work describes a benchmark workload.
 type work struct {
-	name      string // for -only; also the phase of package bench, unless the workload is a pipeline
+	name      string // value for -only; unless pipeline is set, also the phase name in package bench
 	title     string
-	messages  int // that are sent before the response is awaited
+	messages  int // messages sent before waiting for a response
 	consumes  bool
 	pipeline  bool    // producers and consumers are separate
 	offered   float64 // messages per second; 0 for as many as possible
@@ -54,25 +54,25 @@ var (
 	latencyWork = work{name: "latency", title: "end-to-end latency", consumes: true, pipeline: true}
 )
 
-// broker is Holdfast or a peer.
+// broker describes Holdfast or a competing broker (a peer), and how to start it.
 type broker struct {
 	id, name string
-	emulator bool    // one node, which keeps messages in memory
-	warmUp   float64 // for each work, in turns
+	emulator bool    // a single-node SQS emulator that keeps messages in memory
+	warmUp   float64 // warm-up time per workload, as a multiple of the turn duration
 	start    func(context.Context, *site) (server, error)
 }
 
 // server is a running broker.
 type server interface {
-	// load makes a new queue and connects the publishers to its leader, for a turn of length d.
+	// load creates a queue and connects the publishers to its leader, for a run of length d.
 	load(ctx context.Context, w work, d time.Duration) (bench.Load, error)
-	// pipeline does the same for separate producers and consumers.
+	// pipeline creates a queue and connects separate producers and consumers to its leader, for a run of length d.
 	pipeline(ctx context.Context, d time.Duration) (bench.Pipeline, error)
 }
 
-// crossChecker is a server whose makers have a load tool.
+// crossChecker is a server that has an official load tool, against which this command's results are checked.
 type crossChecker interface {
-	// crossCheck has it do the work "send" for about d, at the expected rate.
+	// crossCheck runs the tool's send workload for about d, assuming the expected rate, and returns the measured rate.
 	crossCheck(ctx context.Context, d time.Duration, expected float64) (tool string, rate float64, err error)
 }
 
@@ -80,7 +80,7 @@ var holdfast = broker{id: "holdfast", name: "Holdfast", warmUp: 0.5, start: star
 
 const rabbitID = "rabbitmq"
 
-// The JVM and Node.js compile by what they see running, so they warm up longer.
+// The brokers on the JVM and Node.js get a longer warm-up because of JIT compilation.
 var peers = []broker{
 	{id: rabbitID, name: "RabbitMQ", warmUp: 0.5, start: startRabbitMQ},
 	{id: "nats", name: "NATS", warmUp: 0.5, start: startNATS},

@@ -16,17 +16,17 @@ const (
 	timeout      = 30 * time.Second // how long a turn may overrun
 )
 
-// comparison is one run and what it has found.
+// comparison holds the state and results of one run of the command.
 type comparison struct {
 	options
 	progress io.Writer
 	began    time.Time
 	panels   []*panel
 	checks   []check
-	failures []error // of single turns: the others go on
+	failures []error // errors of individual turns, which do not stop the run
 }
 
-// entrant is a broker that runs.
+// entrant is a running broker that takes part in the comparison.
 type entrant struct {
 	broker
 	server server
@@ -37,7 +37,7 @@ func (c *comparison) say(format string, values ...any) {
 	_, _ = fmt.Fprintf(c.progress, "%4.0f s  %s\n", time.Since(c.began).Seconds(), fmt.Sprintf(format, values...))
 }
 
-// fail records an error of a broker, which an interrupt is not.
+// fail records a broker's error, unless the run was interrupted.
 func (c *comparison) fail(ctx context.Context, e entrant, what string, err error) {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return
@@ -47,7 +47,7 @@ func (c *comparison) fail(ctx context.Context, e entrant, what string, err error
 	c.say("failed: %v", err)
 }
 
-// compare measures the brokers that can have so many nodes. All of them run throughout, and stay warm.
+// compare measures the brokers that support the given number of nodes. All keep running throughout, to stay warm.
 func (c *comparison) compare(ctx context.Context, nodes int) (err error) {
 	var entrants []entrant
 	for _, b := range c.brokers {
@@ -102,7 +102,8 @@ func idlePIDs(entrants []entrant, active entrant) (pids []int) {
 	return pids
 }
 
-// warmUp goes through the works by turns, as the rounds will, so that no queue grows longer than there.
+// warmUp alternates between the workloads in runs of at most one turn, so that no queue grows longer than in the
+// rounds.
 func (c *comparison) warmUp(ctx context.Context, e entrant) {
 	for left := e.warmUp; left > 0 && ctx.Err() == nil; left-- {
 		c.say("warming up %s: %.1f s to go", e.name, left*float64(len(c.works))*c.duration.Seconds())
@@ -167,7 +168,7 @@ func (e entrant) drive(ctx context.Context, w work, d time.Duration, pids []int)
 	return turn.Turn{Duration: d, PIDs: pids}.Run(ctx, load.Steps)
 }
 
-// settle waits, at most for d, until the broker of the last turn has finished tidying up.
+// settle waits up to d for the machine to go idle, so that the previous broker can finish its background work.
 func settle(ctx context.Context, d time.Duration) {
 	const glance, quiet = 50 * time.Millisecond, 0.25
 	for range d / glance {

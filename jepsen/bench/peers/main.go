@@ -1,6 +1,6 @@
-// Command peers measures Holdfast by turns with other brokers and with emulators of SQS,
-// which install.sh has installed (make bench-peers). docs/performance.md has method and settings.
-// It is a separate module, so that Holdfast does not depend on the RabbitMQ and NATS clients.
+// Command peers benchmarks Holdfast in alternation with other brokers and SQS emulators, which install.sh installs
+// (make bench-peers). docs/performance.md describes the method and settings. The command is a separate module, so that
+// Holdfast does not depend on the RabbitMQ and NATS clients.
 package main
 
 import (
@@ -24,9 +24,9 @@ import (
 type options struct {
 	binary, tools, out string
 	client             string
-	brokers            []broker // Holdfast first
-	sizes              []int    // in nodes
-	works              []work   // of throughput
+	brokers            []broker // brokers to measure, with Holdfast first
+	sizes              []int    // cluster sizes, in nodes
+	works              []work   // throughput workloads
 	latency            bool
 	rounds             int
 	duration           time.Duration
@@ -55,7 +55,7 @@ func parse(arguments []string) (o options, err error) {
 	seconds := flags.Float64("seconds", 5, "duration of a run; a round of all peers and workloads has 45 runs")
 	only := flags.String("only", "send,batch,cycle,consumers,latency", "comma-separated `workloads`; latency includes consumers")
 	nodes := flags.Int("nodes", 0, "1 or 3 (default both)")
-	_ = flags.Parse(arguments) // it exits on an error
+	_ = flags.Parse(arguments) // ExitOnError makes Parse exit instead of returning an error
 	o.duration, o.sizes = time.Duration(*seconds*float64(time.Second)), map[int][]int{0: {1, 3}, 1: {1}, 3: {3}}[*nodes]
 	if o.rounds < 1 || o.duration <= 0 || o.sizes == nil {
 		return o, errors.New("-rounds and -seconds must be greater than 0, and -nodes must be 1 or 3")
@@ -63,7 +63,7 @@ func parse(arguments []string) (o options, err error) {
 	if o.works, o.latency, err = selectWorks(strings.Split(*only, ",")); err != nil {
 		return o, err
 	}
-	for _, path := range []*string{&o.binary, &o.tools} { // programs run in their data folders
+	for _, path := range []*string{&o.binary, &o.tools} { // must be absolute: brokers run in their data directories
 		if *path, err = filepath.Abs(*path); err != nil {
 			return o, err
 		}
@@ -90,7 +90,7 @@ func selectWorks(names []string) (selected []work, latency bool, err error) {
 	return selected, latency, nil
 }
 
-// run writes what was measured even if it does not get to the end.
+// run runs the comparison and writes the table and chart. After a failure or interrupt, it writes the results so far.
 func (o options) run(ctx context.Context, out, progress io.Writer) error {
 	if err := os.MkdirAll(o.out, 0o755); err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 
 type natsServer struct {
 	site *site
-	urls map[string]string // by the name of the node
+	urls map[string]string // client URLs, keyed by node name
 }
 
 func startNATS(ctx context.Context, s *site) (server, error) {
@@ -45,7 +45,7 @@ func startNATS(ctx context.Context, s *site) (server, error) {
 		n.urls[values["name"]] = "nats://" + loopback(port)
 	}
 	return n, s.await(ctx, func() error {
-		ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // without a leader there is no answer
+		ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // NATS does not respond until it has a leader
 		defer cancel()
 		stream, err := n.newStream(ctx, sendWork)
 		if err == nil {
@@ -57,7 +57,7 @@ func startNATS(ctx context.Context, s *site) (server, error) {
 
 // natsStream is a stream with a replica on each node, and its clients.
 type natsStream struct {
-	url, name   string // of its leader; also its subject
+	url, name   string // URL of the stream's leader, and the stream's name, which is also its subject
 	manager     jetstream.JetStream
 	connections []*nats.Conn
 	consumers   []jetstream.ConsumeContext
@@ -128,11 +128,11 @@ func (s *natsStream) subscribe(ctx context.Context) (<-chan jetstream.Msg, error
 		return nil, err
 	}
 	config := jetstream.ConsumerConfig{Durable: "bench", AckPolicy: jetstream.AckExplicitPolicy}
-	consumer, err := js.CreateConsumer(ctx, s.name, config) // idempotent
+	consumer, err := js.CreateConsumer(ctx, s.name, config) // idempotent, so every client can call it
 	if err != nil {
 		return nil, fmt.Errorf("create consumer: %w", err)
 	}
-	deliveries := make(chan jetstream.Msg, maxBacklog) // never blocks the handler
+	deliveries := make(chan jetstream.Msg, maxBacklog) // large enough that the handler never blocks
 	consuming, err := consumer.Consume(func(m jetstream.Msg) { deliveries <- m }, jetstream.PullMaxMessages(prefetch))
 	if err != nil {
 		return nil, fmt.Errorf("consume: %w", err)
@@ -168,12 +168,12 @@ func (s *natsStream) publish(ctx context.Context, js jetstream.JetStream, bodies
 	return nil
 }
 
-// close reports nothing: a broker that fails here fails its next turn.
+// close deletes the stream and disconnects. It ignores errors, because a broken broker will fail its next run anyway.
 func (s *natsStream) close() {
 	for _, consumer := range s.consumers {
 		consumer.Stop()
 	}
-	_ = s.manager.DeleteStream(context.Background(), s.name) // the client has a timeout of its own
+	_ = s.manager.DeleteStream(context.Background(), s.name) // the NATS client applies its own timeout
 	for _, conn := range s.connections {
 		conn.Close()
 	}

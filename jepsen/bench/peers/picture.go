@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// The measures of the picture, in pixels.
+// Dimensions of the chart, in pixels.
 const (
 	margin     = 16
 	lineHeight = 22
 	labelWidth = 195
-	barWidth   = 190 // of the longest bar in a panel
+	barWidth   = 190 // width of the longest bar in a panel
 	panelWidth = labelWidth + barWidth + 85
 )
 
-// picture returns the medians as SVG: a line of panels for each work, and a column for
-// each number of nodes. Its own background keeps it legible on a dark page.
+// picture returns an SVG chart of the medians, with a row of panels per workload and a column per cluster size. The
+// chart has a white background, so that it is legible on a dark page.
 func (c *comparison) picture() string {
 	var b strings.Builder
 	writeText(&b, margin, margin+lineHeight/2, "bold", "Messages per second, except for latency; each panel has its own scale")

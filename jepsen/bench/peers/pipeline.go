@@ -27,7 +27,7 @@ var errDrained = errors.New("all messages were delivered")
 
 // pipelineTurn runs the producers and consumers of any broker. Messages have consecutive IDs from 0.
 type pipelineTurn struct {
-	duration time.Duration // that is measured, after a warm-up of at least a tenth of it
+	duration time.Duration // measured time, which follows a warm-up of at least duration/10
 	offered  float64       // messages per second; 0 for as many as the backlog allows
 
 	start  time.Time
@@ -35,7 +35,7 @@ type pipelineTurn struct {
 	fail   context.CancelCauseFunc
 
 	mu           sync.Mutex
-	arrivals     []time.Duration // by ID, since start
+	arrivals     []time.Duration // delivery times since start, indexed by message ID
 	deliveries   int
 	acknowledged int
 }
@@ -85,8 +85,8 @@ func (t *pipelineTurn) run(ctx context.Context, p bench.Pipeline, watch func(con
 
 func (t *pipelineTurn) warmUp() time.Duration { return t.duration / 10 }
 
-// awaitSteadyState waits out the warm-up, and returns the number of acknowledged messages. Without an
-// offered rate, it also waits for one whole backlog, because a broker may serve its producers first.
+// awaitSteadyState waits out the warm-up, and returns the number of acknowledged messages. Without an offered rate, it
+// also waits for maxBacklog acknowledgments, because a broker may serve its producers first.
 func (t *pipelineTurn) awaitSteadyState(ctx context.Context) (acknowledged int) {
 	for wait := t.warmUp(); ctxtime.Sleep(ctx, wait); wait = pollInterval {
 		if _, acknowledged = t.progress(); t.offered > 0 || acknowledged >= maxBacklog {
@@ -101,12 +101,12 @@ func (t *pipelineTurn) dueBefore(d time.Duration) int {
 	return batchSize * int(math.Ceil(t.offered*d.Seconds()/batchSize))
 }
 
-// due returns how long after the start the batch of a message is to be sent.
+// due returns the scheduled send time of the batch that contains message id, relative to the start.
 func (t *pipelineTurn) due(id int) time.Duration {
 	return time.Duration(float64(id-id%batchSize) * float64(time.Second) / t.offered)
 }
 
-// produce starts no batch once sending is done, but completes the current one.
+// produce sends batches until the sending context is done. It always completes the current batch.
 func (t *pipelineTurn) produce(ctx, sending context.Context, producer bench.Producer) {
 	for sending.Err() == nil {
 		select {
@@ -167,7 +167,7 @@ func (t *pipelineTurn) deliver(id uint64) {
 func (t *pipelineTurn) acknowledge(n int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	n = min(n, t.deliveries-t.acknowledged) // invalid deliveries took no credit
+	n = min(n, t.deliveries-t.acknowledged) // duplicate or unknown messages hold no token in t.credit
 	for range (t.acknowledged%batchSize + n) / batchSize {
 		<-t.credit
 	}
@@ -196,8 +196,8 @@ func (t *pipelineTurn) drain(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// latencies covers every message that was due after the warm-up, from its due time to its delivery,
-// so that a stall also counts for the sends that it held up. A message that was never sent counts until now.
+// latencies returns percentiles of the time from scheduled send to delivery, for all messages due after the warm-up. A
+// stall therefore also counts against the sends that it delayed. An unsent message counts as delivered now.
 func (t *pipelineTurn) latencies() (p50, p99 time.Duration) {
 	var all []time.Duration
 	now, end := time.Since(t.start), t.dueBefore(t.warmUp()+t.duration)

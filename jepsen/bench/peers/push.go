@@ -21,7 +21,7 @@ type pushQueue[M any] interface {
 	close()
 }
 
-// pushLoad connects the publishers of a workload and, if it consumes, one consumer that they share.
+// pushLoad connects the publishers of a workload and, if the workload consumes messages, one shared consumer.
 func pushLoad[M any](ctx context.Context, q pushQueue[M], w work, acknowledge func(M) error) (_ bench.Load, err error) {
 	var deliveries <-chan M
 	if w.consumes {
@@ -70,7 +70,7 @@ func newBodies(n int) [][]byte {
 	return slices.Collect(slices.Chunk(bytes.Repeat([]byte("x"), n*bodySize), bodySize))
 }
 
-// pushStep publishes and, if the workload consumes, takes and acknowledges one prefetched message.
+// pushStep returns a Step that publishes and, if the workload consumes, acknowledges one prefetched message.
 func pushStep[M any](w work, publish publisher, deliveries <-chan M, acknowledge func(M) error) bench.Step {
 	bodies := newBodies(w.messages)
 	return func(ctx context.Context) (int, error) {
@@ -85,7 +85,7 @@ func pushStep[M any](w work, publish publisher, deliveries <-chan M, acknowledge
 	}
 }
 
-// pushProducer writes the ID of each message at the start of its body.
+// pushProducer returns a Producer that writes the ID of each message at the start of its body.
 func pushProducer(publish publisher) bench.Producer {
 	bodies := newBodies(batchSize)
 	return func(ctx context.Context, first uint64) error {
@@ -109,7 +109,7 @@ func next[M any](ctx context.Context, deliveries <-chan M) (message M, err error
 	}
 }
 
-// pushConsumer reports each message as it arrives, and acknowledges them ten at a time.
+// pushConsumer returns a Consumer that reports each message as it arrives, and acknowledges ten at a time.
 func pushConsumer[M any](deliveries <-chan M, bodyOf func(M) []byte, acknowledge func([]M) error) bench.Consumer {
 	batch := make([]M, batchSize)
 	return func(ctx context.Context, delivered func(id uint64)) (_ int, err error) {

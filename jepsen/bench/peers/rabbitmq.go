@@ -17,10 +17,11 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// syslogOnLoopback binds the socket that a node opens for syslog even if it logs elsewhere.
+// syslogOnLoopback restricts to loopback the syslog socket, which a RabbitMQ node opens even if it logs elsewhere.
 const syslogOnLoopback = "-syslog protocol {rfc3164,udp,[{ip,{127,0,0,1}}]}"
 
-// rabbitServer is reached at its first node, since a quorum queue is led where it was declared.
+// rabbitServer is a RabbitMQ cluster. Clients use its first node, because the node that declares a quorum queue leads
+// it.
 type rabbitServer struct {
 	site *site
 	url  string
@@ -50,7 +51,7 @@ func startRabbitMQ(ctx context.Context, s *site) (server, error) {
 			"RABBITMQ_NODENAME=" + rabbitNode(i), "RABBITMQ_DIST_PORT=" + nodePorts[i], "RABBITMQ_CONFIG_FILE=" + file,
 			"RABBITMQ_MNESIA_BASE=" + s.dir, "RABBITMQ_LOG_BASE=" + s.dir, "RABBITMQ_LOGS=-",
 			"RABBITMQ_ENABLED_PLUGINS_FILE=" + filepath.Join(s.dir, "no-plugins"),
-			"RABBITMQ_ALLOW_INPUT=1", // the script then becomes the node, instead of its parent
+			"RABBITMQ_ALLOW_INPUT=1", // makes the script exec the node instead of running it as a child
 			"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-noinput " + syslogOnLoopback,
 		}
 		if err := s.spawn(env, s.tool("env/lib/rabbitmq/sbin/rabbitmq-server")); err != nil {
@@ -60,7 +61,7 @@ func startRabbitMQ(ctx context.Context, s *site) (server, error) {
 	if err := s.awaitPorts(ctx, clientPorts...); err != nil {
 		return nil, err
 	}
-	// A node that found no others would make queues of one member, and say nothing.
+	// Wait for all nodes to join. A node that found no peers would silently create single-member queues.
 	joined := s.command(ctx, s.tool("env/lib/rabbitmq/sbin/rabbitmqctl"), "--node", rabbitNode(0), "await_online_nodes", strconv.Itoa(s.nodes))
 	if err := joined.Run(); err != nil {
 		return nil, fmt.Errorf("wait for all nodes to join, see %s: %w", s.log.Name(), err)
@@ -68,8 +69,8 @@ func startRabbitMQ(ctx context.Context, s *site) (server, error) {
 	return rabbitServer{s, "amqp://guest:guest@" + loopback(clientPorts[0])}, nil
 }
 
-// startPortMapper lets the Erlang nodes of the site find each other, on loopback. Left to
-// themselves they start an epmd that listens at every address and outlives them.
+// startPortMapper starts an epmd on loopback, through which the Erlang nodes find each other. Otherwise they would
+// start their own epmd, which listens on all addresses and outlives them.
 func startPortMapper(ctx context.Context, s *site, port string) error {
 	s.env = append(s.env, "ERL_EPMD_ADDRESS=127.0.0.1", "ERL_EPMD_PORT="+port, "ERL_AFLAGS=-kernel inet_dist_use_interface {127,0,0,1}")
 	if err := os.WriteFile(filepath.Join(s.dir, ".erlang.cookie"), []byte(rand.Text()), 0o400); err != nil {
@@ -170,7 +171,7 @@ func (q *rabbitQueue) publish(ctx context.Context, channel *amqp.Channel, bodies
 	return nil
 }
 
-// close reports nothing: a broker that fails here fails its next turn.
+// close deletes the queue and disconnects. It ignores errors, because a broken broker will fail its next run anyway.
 func (q *rabbitQueue) close() {
 	if q.manager != nil {
 		_, _ = q.manager.QueueDelete(q.name, false, false, false)
@@ -181,7 +182,7 @@ func (q *rabbitQueue) close() {
 	}
 }
 
-// crossCheck runs PerfTest longer than asked and takes its best second, because its JVM starts cold.
+// crossCheck runs PerfTest for three times d and returns its best one-second rate, because its JVM starts cold.
 func (r rabbitServer) crossCheck(ctx context.Context, d time.Duration, _ float64) (string, float64, error) {
 	rate, err := r.site.toolRate(ctx, `confirmed: ([\d.]+) msg/s`, "java", "-cp", r.site.tool("jars/*"), "com.rabbitmq.perf.PerfTest",
 		"--uri", r.url, "--quorum-queue", "--queue", "cross-check", "--producers", strconv.Itoa(publishers), "--consumers", "0",

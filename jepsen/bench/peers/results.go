@@ -10,31 +10,31 @@ import (
 	"holdfast.internal/jepsen/bench/turn"
 )
 
-// sample is one turn.
+// sample is the result of one turn (timed run) of one broker.
 type sample struct {
 	turn.Result
 	round int
-	sync  time.Duration // p50 of fdatasync just before it
+	sync  time.Duration // p50 of fdatasync just before the turn
 
-	// CPU time of all nodes, and of the brokers that were waiting for their turn.
+	// CPU time of the measured broker's nodes, and of the idle brokers that were waiting for their turn.
 	brokerCPU, idleCPU time.Duration
 }
 
-// cost and clientCost are in microseconds of CPU time per message.
+// cost and clientCost return the CPU microseconds per message of the broker and of the load generator.
 func (s sample) cost() float64       { return turn.Microseconds(s.brokerCPU) / float64(s.Messages) }
 func (s sample) clientCost() float64 { return turn.Microseconds(s.Own) / float64(s.Messages) }
 
-// syncTime is in microseconds.
+// syncTime returns the median fdatasync latency in microseconds.
 func (s sample) syncTime() float64 { return turn.Microseconds(s.sync) }
 
-// idleLoad is in cores.
+// idleLoad returns the CPU usage of the idle brokers, in cores.
 func (s sample) idleLoad() float64 { return s.idleCPU.Seconds() / s.Elapsed.Seconds() }
 
-// p50 and p99 are in milliseconds.
+// p50 and p99 return latency percentiles in milliseconds.
 func (s sample) p50() float64 { return 1000 * s.P50.Seconds() }
 func (s sample) p99() float64 { return 1000 * s.P99.Seconds() }
 
-// row is the turns of one broker in a panel, at least one.
+// row holds the samples of one broker in a panel. It has at least one sample.
 type row struct {
 	broker
 	samples []sample
@@ -58,16 +58,16 @@ func (r *row) highestRate() float64 { return slices.Max(r.each(sample.Rate)) }
 
 func (r *row) busy() float64 { return r.median(func(s sample) float64 { return s.Busy }) }
 
-// sustained is the part of the offered rate that a broker must deliver for its latency to be meaningful.
+// sustained is the fraction of the offered rate that a broker must deliver for its latency to be meaningful.
 const sustained = 0.95
 
-// footnotes explain the marks.
+// footnotes explain the † and ‡ marks in the table and chart.
 var footnotes = []string{
 	fmt.Sprintf("† The cores were less than %.0f %% busy: the limit was the disk, a single thread or the requests in flight.", 100*turn.Saturated),
 	"‡ The broker did not sustain the offered rate, so its latency grows with the length of the run.",
 }
 
-// panel is one work on one number of nodes.
+// panel holds the results of all brokers for one workload and one cluster size.
 type panel struct {
 	work  work
 	nodes int
@@ -107,7 +107,7 @@ func (p *panel) ratio(peer *row, value func(sample) float64) string {
 	return turn.PairedRatio(a, b).String()
 }
 
-// latencyWork offers half of RabbitMQ's highest rate in the panel; without RabbitMQ, of the slowest broker's.
+// latencyWork returns the latency workload. It offers half the peak rate of RabbitMQ, or else of the slowest broker.
 func (p *panel) latencyWork() work {
 	reference := p.row(rabbitID)
 	if reference == nil {
@@ -118,7 +118,7 @@ func (p *panel) latencyWork() work {
 	return w
 }
 
-// row returns nil for a broker without a turn.
+// row returns the row of the given broker, or nil if the broker has no samples.
 func (p *panel) row(id string) *row {
 	for _, r := range p.rows {
 		if r.id == id {
@@ -128,13 +128,13 @@ func (p *panel) row(id string) *row {
 	return nil
 }
 
-// check is the rate of sends by a broker's own tool, beside that by this program.
+// check compares the send rate measured by a broker's own load tool with the rate measured by this command.
 type check struct {
 	broker, tool string
 	rate, ours   float64
 }
 
-// panel returns nil for a workload without a turn.
+// panel returns the panel for a cluster size and workload, or nil if there are no samples for it.
 func (c *comparison) panel(nodes int, w work) *panel {
 	for _, p := range c.panels {
 		if p.nodes == nodes && p.work == w {
@@ -169,7 +169,7 @@ func (c *comparison) median(value func(sample) float64) float64 {
 	return turn.InterpolatedMedian(values)
 }
 
-// caption says under which conditions all was measured.
+// caption returns a description of the measurement conditions.
 func (c *comparison) caption() string {
 	return fmt.Sprintf("%d bytes, %d cores for nodes and load, fdatasync %.0f µs, %s SQS client. Medians of %g s runs.",
 		bodySize, runtime.NumCPU(), c.median(sample.syncTime), c.client, c.duration.Seconds())

@@ -22,22 +22,22 @@ import (
 //go:embed settings
 var settings embed.FS
 
-// site is the folder and the processes of one broker.
+// site holds the working directory and the processes of one broker.
 type site struct {
 	options options
 	nodes   int
 	tools   string // where the broker is installed
-	dir     string // of data and settings
+	dir     string // directory for data and configuration files
 	log     *os.File
 	env     []string
 	pids    []int
-	ended   chan error // tells of the first process that ends
+	ended   chan error // receives an error when the first process exits
 	undo    []func() error
 }
 
 func newSite(o options, id string, nodes int) (*site, error) {
 	s := &site{options: o, nodes: nodes, tools: filepath.Join(o.tools, id), ended: make(chan error, 1)}
-	here, err := os.Getwd() // the temporary folder of the system may not be on a disk
+	here, err := os.Getwd() // the system's temporary directory may not be on a disk
 	if err != nil {
 		return nil, err
 	}
@@ -47,12 +47,12 @@ func newSite(o options, id string, nodes int) (*site, error) {
 	if s.dir, err = os.MkdirTemp(here, ".holdfast-bench-"); err != nil {
 		return nil, errors.Join(err, s.log.Close())
 	}
-	// No variable or file of the user's tunes a broker, or points its tools elsewhere.
+	// Use a clean environment, so that the user's variables and dotfiles cannot tune a broker or redirect its tools.
 	s.env = []string{"HOME=" + s.dir, "LANG=C.UTF-8", "PATH=" + s.tool("env/bin") + ":" + os.Getenv("PATH")}
 	return s, nil
 }
 
-// close ends the processes and removes the data.
+// close kills the processes and removes the data.
 func (s *site) close() (err error) {
 	for _, undo := range slices.Backward(s.undo) {
 		err = errors.Join(err, undo())
@@ -62,7 +62,7 @@ func (s *site) close() (err error) {
 
 func (s *site) tool(path string) string { return filepath.Join(s.tools, path) }
 
-// configure writes a file of settings/ with its variables filled in, and returns its path.
+// configure expands the variables in an embedded settings/ file, writes the result to s.dir, and returns its path.
 func (s *site) configure(name string, values map[string]string) (string, error) {
 	text, err := settings.ReadFile("settings/" + name)
 	if err != nil {
@@ -72,7 +72,7 @@ func (s *site) configure(name string, values map[string]string) (string, error) 
 	return path, os.WriteFile(path, []byte(os.Expand(string(text), func(key string) string { return values[key] })), 0o600)
 }
 
-// command returns a command that ends with ctx, and its children with it.
+// command returns a command that is killed, together with its children, when ctx is done.
 func (s *site) command(ctx context.Context, program string, arguments ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, program, arguments...)
 	cmd.Dir, cmd.Env, cmd.Stderr, cmd.SysProcAttr = s.dir, s.env, s.log, fault.ProcessAttributes()
@@ -104,7 +104,7 @@ func (s *site) spawn(env []string, program string, arguments ...string) error {
 	return nil
 }
 
-// await tries until it succeeds, or a process or ctx ends.
+// await calls try until it succeeds, one of the broker's processes exits, or ctx is done.
 func (s *site) await(ctx context.Context, try func() error) error {
 	for {
 		err := try()
@@ -134,7 +134,7 @@ func (s *site) awaitPorts(ctx context.Context, ports ...string) error {
 	})
 }
 
-// toolRate runs a load tool and returns the highest number that the pattern's group finds in its output.
+// toolRate runs a load tool, and returns the highest number that pattern's capture group matches in the output.
 func (s *site) toolRate(ctx context.Context, pattern, program string, arguments ...string) (float64, error) {
 	output, err := s.command(ctx, program, arguments...).Output()
 	_, logErr := s.log.Write(output)
@@ -155,7 +155,7 @@ func (s *site) toolRate(ctx context.Context, pattern, program string, arguments 
 
 func loopback(port string) string { return "127.0.0.1:" + port }
 
-// freePorts returns different ports of the loopback address at which nothing listens.
+// freePorts returns n distinct unused loopback ports.
 func freePorts(ctx context.Context, n int) ([]string, error) {
 	var ports []string
 	for range n {

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/jepsen/bench/turn"
 )
 
-// sqsServer is Holdfast or an emulator: they get the very same requests.
+// sqsServer is Holdfast or an SQS emulator. Both receive identical requests.
 type sqsServer struct{ endpoint, client string }
 
 func (s sqsServer) options(d time.Duration) bench.Options {
@@ -57,7 +57,7 @@ func startElasticMQ(ctx context.Context, s *site) (server, error) {
 	})
 }
 
-// startFauxqs uses its library, because its command logs each request and listens at every address.
+// startFauxqs runs fauxqs as a library, because its CLI logs every request and listens on all addresses.
 func startFauxqs(ctx context.Context, s *site) (server, error) {
 	const script = `require(process.argv[1]).buildApp({logger: false}).listen({host: "127.0.0.1", port: Number(process.argv[2])})`
 	return startEmulator(ctx, s, func(port string) error {

@@ -10,10 +10,10 @@ import (
 	"time"
 )
 
-// Counts is the work that nodes did in a turn, summed over the nodes.
+// Counts holds the resource counters of one turn, summed over the nodes.
 type Counts struct {
-	AllocatedBytes  float64 // on the Go heap
-	ContextSwitches float64 // voluntary and involuntary
+	AllocatedBytes  float64 // bytes allocated on the Go heap
+	ContextSwitches float64 // voluntary plus involuntary context switches
 	ReadsAndWrites  float64 // system calls of the read and write families, on files and sockets
 }
 
@@ -47,8 +47,8 @@ func (h Holdfast) count(ctx context.Context) (c Counts, _ error) {
 	return c, nil
 }
 
-// systemCallsPerMessage runs the load for a tenth of a turn, which must not be timed: tracing
-// can add a microsecond to each call. It returns 0 if tracing is not available.
+// systemCallsPerMessage counts system calls in an extra run of a tenth of a turn. That run must not be timed, because
+// tracing can add a microsecond to each call. It returns 0 if tracing is not available.
 func (t Turn) systemCallsPerMessage(ctx context.Context, c Contender) (_ float64, err error) {
 	tracer, err := traceSystemCalls(c.Nodes.PIDs)
 	if len(tracer) == 0 {
@@ -63,8 +63,8 @@ func (t Turn) systemCallsPerMessage(ctx context.Context, c Contender) (_ float64
 	return calls / float64(messages), err
 }
 
-// contextSwitches sums over the live threads of a process, because Linux reports no total.
-// The Go runtime keeps its threads, unless a goroutine exits while it is locked to one.
+// contextSwitches sums the context switches of a process's live threads, because Linux reports no total. The Go runtime
+// keeps its threads alive, unless a goroutine exits while locked to its thread.
 func contextSwitches(pid int) (sum float64, _ error) {
 	ids, err := threads(pid)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// SyncTime returns the p50 of fdatasync on the disk of dir, after 1 KiB was written over
-// zeros that are durable already. It is the least that a durable answer takes.
+// SyncTime returns the median fdatasync latency on dir's disk after overwriting 1 KiB of an already synced file. This
+// is the lower bound for the latency of a durable response.
 func SyncTime(dir string) (p50 time.Duration, err error) {
 	const samples, size = 51, 1024
 	f, err := os.CreateTemp(dir, "fdatasync-")

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// Holdfast is one running node or three. The leader comes first.
+// Holdfast is a running deployment of one or three nodes. The leader comes first in each slice.
 type Holdfast struct {
 	Endpoints []string
 	Admins    []string // URLs of the admin ports

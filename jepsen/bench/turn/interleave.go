@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// slice is how long a contender runs before the next one does. It is long against a request,
-// and short against the swings of a shared machine's speed, which last about a second.
+// slice is how long a contender runs before the next one takes over. It is much longer than a request, but shorter than
+// the speed fluctuations of a shared machine, which last about a second.
 const slice = 250 * time.Millisecond
 
 // Contender is a load and the nodes that serve it.
@@ -18,12 +18,12 @@ type Contender struct {
 	Steps []bench.Step
 }
 
-// Outcome is the turn of one contender. CPU and Counts include what its nodes did between its
-// slices, so background work is never charged to another contender. Others covers all slices.
+// Outcome is the result of one contender's turn. CPU and Counts include the work of its nodes between its time slices,
+// so background work is never charged to another contender. Others covers the slices of all contenders.
 type Outcome struct {
 	Result
 	Counts
-	Between time.Duration // the part of the nodes' CPU time that fell between its slices
+	Between time.Duration // CPU time that the nodes used between the contender's time slices
 
 	SystemCallsPerMessage float64 // sampled after the turn; 0 if tracing is not available
 }
@@ -90,15 +90,15 @@ func balancedOrder[T any](all []T, pass int) []T {
 	return order
 }
 
-// meter adds up the slices of one contender.
+// meter accumulates the measurements from the time slices of one contender.
 type meter struct {
 	Contender
 	before    Counts
 	messages  int
 	latencies []time.Duration
 
-	elapsed, busy time.Duration // busy is elapsed times the utilization
-	own, nodes    time.Duration // CPU time
+	elapsed, busy time.Duration // busy is elapsed multiplied by the CPU utilization
+	own, nodes    time.Duration // CPU time of the load generator and of the nodes
 }
 
 func (m *meter) runSlice(ctx context.Context, t Turn) error {

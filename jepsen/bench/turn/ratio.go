@@ -17,7 +17,7 @@ var studentT = [...]float64{
 type Ratio struct {
 	Mean      float64
 	Low, High float64 // 0 and +Inf for a single pair
-	Pairs     int     // 0 if there is no ratio
+	Pairs     int     // number of paired values; 0 if the ratio is undefined
 }
 
 // PairedRatio estimates a ÷ b, where a[i] and b[i] were measured in the same round. Pairing

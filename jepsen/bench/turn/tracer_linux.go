@@ -11,8 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// tracer counts system calls with one perf event for each thread. A new thread is added to the
-// count of the thread that started it.
+// tracer counts system calls with one perf event per thread. A new thread's calls are counted for its parent thread.
 type tracer []*os.File
 
 // traceSystemCalls starts counting. It returns an empty tracer if the tracepoint is missing or

@@ -1,5 +1,5 @@
-// Package turn times one turn of a comparison, the same way whatever the load speaks, and
-// records beside it what the machine did. It reads Linux's accounts of processor time.
+// Package turn times one benchmark run (a "turn") of a comparison in the same way for every protocol, and records the
+// machine's CPU usage during the run. It relies on Linux's CPU time accounting.
 package turn
 
 import (
@@ -13,28 +13,28 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// Turn says how a load is run.
+// Turn configures one timed run of a load.
 type Turn struct {
 	Duration time.Duration
-	PIDs     []int   // the processes whose cost is wanted
-	Pace     float64 // steps a second of all connections together; 0: as many as are answered
+	PIDs     []int   // processes whose CPU time is measured
+	Pace     float64 // steps per second over all connections; 0 means as fast as possible
 }
 
-// Result is what a turn measured.
+// Result holds the measurements of one turn.
 type Result struct {
 	Usage
 	Messages int
-	P50, P99 time.Duration // of a step
+	P50, P99 time.Duration // latency percentiles of a step
 }
 
 // Rate returns messages per second.
 func (r Result) Rate() float64 { return float64(r.Messages) / r.Elapsed.Seconds() }
 
-// Cost returns the microseconds of a processor that process i has spent on a message.
+// Cost returns the CPU time that process i spent per message, in microseconds.
 func (r Result) Cost(i int) float64 { return Microseconds(r.CPU[i]) / float64(r.Messages) }
 
-// Run repeats each step in a goroutine of its own: for a tenth of the duration, in which
-// connections open, and then for the duration, which counts. A step that fails fails the turn.
+// Run repeats each step in its own goroutine, first for a warm-up of a tenth of the duration, during which connections
+// open, and then for the measured duration. Any failed step fails the turn.
 func (t Turn) Run(ctx context.Context, steps []bench.Step) (Result, error) {
 	if err := t.warmUp(ctx, steps); err != nil {
 		return Result{}, err
@@ -64,7 +64,7 @@ func (t Turn) warmUp(ctx context.Context, steps []bench.Step) error {
 	return err
 }
 
-// repeat makes each step at least once, and again until d is over.
+// repeat runs each step in its own goroutine, at least once and until d has elapsed.
 func (t Turn) repeat(ctx context.Context, steps []bench.Step, d time.Duration) (messages int, latencies []time.Duration, err error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -97,15 +97,15 @@ func (t Turn) repeat(ctx context.Context, steps []bench.Step, d time.Duration) (
 	return messages, latencies, context.Cause(ctx)
 }
 
-// schedule says when the steps of one connection are due; without an interval, at once.
+// schedule paces the steps of one connection. With a zero interval, each step is due immediately.
 type schedule struct {
 	next     time.Time
 	interval time.Duration
 }
 
-// await waits for the next step and returns the time from which its latency counts. One that
-// an earlier answer has held up counts from when it was due, or a stall would show in one
-// step only. The lateness of the timer is not the broker's, and does not count.
+// await waits until the next step is due, and returns the time from which its latency is measured. A step delayed by an
+// earlier response is measured from its due time; otherwise a stall would affect only one step (coordinated omission).
+// Timer lateness is not the broker's fault, and is excluded.
 func (s *schedule) await() time.Time {
 	if s.interval == 0 {
 		return time.Now()
@@ -119,7 +119,7 @@ func (s *schedule) await() time.Time {
 	return due
 }
 
-// Median returns the middle one of values, the lower one of two.
+// Median returns the median of values. For an even count, it returns the lower of the two middle values.
 func Median[T cmp.Ordered](values []T) T {
 	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
 }
@@ -130,10 +130,10 @@ func InterpolatedMedian(values []float64) float64 {
 	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
-// Microseconds returns d in that unit, with its fraction.
+// Microseconds returns d in fractional microseconds.
 func Microseconds(d time.Duration) float64 { return float64(d) / float64(time.Microsecond) }
 
-// Order returns who has which turn in a round: each round another one begins.
+// Order returns the running order for a round. It rotates the list, so that each round starts with the next element.
 func Order[T any](all []T, round int) []T {
 	first := round % len(all)
 	return slices.Concat(all[first:], all[:first])

@@ -12,19 +12,19 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// Saturated is how busy the cores must be for a rate to tell of the processor, not of waiting.
+// Saturated is the CPU utilization above which throughput is considered limited by the CPU rather than by waiting.
 const Saturated = 0.85
 
 // tick is the unit of /proc/stat, USER_HZ.
 const tick = 10 * time.Millisecond
 
-// Usage is what the machine did for some time.
+// Usage describes the machine's CPU usage over an interval.
 type Usage struct {
 	Elapsed time.Duration
-	Busy    float64         // part of the time of all cores, whoever used it
-	Others  float64         // the part of that time used by neither this process nor a watched one
+	Busy    float64         // utilization of all cores by any process, from 0 to 1
+	Others  float64         // fraction of all cores used by neither this process nor a watched one
 	Own     time.Duration   // CPU time of this process, which generates the load
-	CPU     []time.Duration // of each process that was watched
+	CPU     []time.Duration // CPU time of each watched process
 }
 
 // TotalCPU returns the CPU time of all watched processes.
@@ -35,7 +35,7 @@ func (u Usage) TotalCPU() (sum time.Duration) {
 	return sum
 }
 
-// Idle watches processes for a time without load.
+// Idle measures the CPU usage of the given processes for d, without generating any load.
 func Idle(ctx context.Context, pids []int, d time.Duration) (Usage, error) {
 	return watch(pids, func() error {
 		ctxtime.Sleep(ctx, d)
@@ -63,7 +63,7 @@ func watch(pids []int, work func() error) (Usage, error) {
 
 type counters struct {
 	at        time.Time
-	busy, all int64 // ticks of all cores
+	busy, all int64 // busy and total ticks, summed over all cores
 	cpu       []time.Duration
 }
 
@@ -87,7 +87,7 @@ func readCounters(pids []int) (counters, error) {
 		return c, fmt.Errorf("read CPU utilization, which requires Linux: %w", err)
 	}
 	for _, pid := range pids {
-		// The clock of clock_getcpuclockid(3): the ticks of /proc are too coarse for an idle node.
+		// Read the clock that clock_getcpuclockid(3) would return. The ticks in /proc are too coarse for an idle node.
 		var used unix.Timespec
 		if err := unix.ClockGettime(int32(^pid<<3|2), &used); err != nil {
 			return c, fmt.Errorf("read CPU time of process %d, which may have exited: %w", pid, err)
@@ -97,7 +97,7 @@ func readCounters(pids []int) (counters, error) {
 	return c, nil
 }
 
-// parseTicks reads the first line of /proc/stat. To wait for a disk or for the hypervisor is no work.
+// parseTicks parses the first line of /proc/stat. I/O wait and steal time do not count as busy.
 func parseTicks(stat string) (busy, all int64, err error) {
 	var user, nice, system, idle, iowait, irq, softirq, steal int64
 	_, err = fmt.Sscanf(stat, "cpu %d %d %d %d %d %d %d %d", &user, &nice, &system, &idle, &iowait, &irq, &softirq, &steal)
