@@ -12,51 +12,50 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// ErrUsage says that a run was asked for that cannot be. Nothing was started.
+// ErrUsage is returned for an invalid configuration, before anything has been started.
 var ErrUsage = errors.New("invalid usage")
 
 // Existing is the mode of a run against servers that the harness has not started.
 const Existing nemesis.Mode = "existing"
 
-// maxTime bounds one run, whose history is held in memory.
+// maxTime limits the duration of a run, because its history is held in memory.
 const maxTime = 2 * time.Hour
 
-// Config says what to run. What is zero is taken from the profile.
+// Config describes a run. Zero-valued fields take their defaults from the profile.
 type Config struct {
 	Profile   string        `json:"profile"`
 	Seed      uint64        `json:"seed"`
-	Mode      nemesis.Mode  `json:"mode"` // "": the best that this machine allows
+	Mode      nemesis.Mode  `json:"mode"` // empty selects the best mode that this machine supports
 	Workloads []string      `json:"workloads"`
-	Faults    []string      `json:"faults,omitempty"` // names, which the run must inject, or families
+	Faults    []string      `json:"faults,omitempty"` // fault names, which the run must inject, or fault families
 	NoFaults  bool          `json:"no_faults,omitempty"`
-	Time      time.Duration `json:"time_ns"` // under load; up to twice as long until all is covered
-	Rate      int           `json:"rate"`    // calls a second, of all clients together
+	Time      time.Duration `json:"time_ns"` // duration of the load; extended up to double until coverage is reached
+	Rate      int           `json:"rate"`    // calls per second, across all clients
 	Target    Target        `json:"target"`
 
 	EncryptedNodes int `json:"encrypted_nodes,omitempty"` // how many of the three nodes run with --encrypt
 
-	Dir      string            `json:"-"` // gets the files of the run; new or empty
-	Plan     *nemesis.Plan     `json:"-"` // nil: made from the seed
-	Replay   string            `json:"-"` // the command that the report gives for running it again
-	Progress func(line string) `json:"-"` // called by one goroutine at a time; may be nil
+	Dir      string            `json:"-"` // output directory; must be new or empty
+	Plan     *nemesis.Plan     `json:"-"` // if nil, the plan is generated from Seed
+	Replay   string            `json:"-"` // command line that the report shows for repeating the run
+	Progress func(line string) `json:"-"` // receives progress lines, never concurrently; may be nil
 
-	named []string // Workloads as it was given
+	named []string // Workloads before group names were expanded
 }
 
-// Target is what is tested: a program, of which the harness starts three nodes, or the
-// servers at some endpoints.
+// Target is the system under test: either a binary, which the harness runs as three nodes, or existing endpoints.
 type Target struct {
-	Binary      string `json:"binary,omitempty"`       // "": the program that is running
-	UpgradeFrom string `json:"upgrade_from,omitempty"` // an older program, for rolling upgrades
+	Binary      string `json:"binary,omitempty"`       // empty means the running binary
+	UpgradeFrom string `json:"upgrade_from,omitempty"` // older binary, for rolling upgrades
 
 	Endpoints    []string `json:"endpoints,omitempty"`
 	Region       string   `json:"region,omitempty"`
-	AccessKey    string   `json:"-"` // "": none is needed
+	AccessKey    string   `json:"-"` // empty if the endpoints need no credentials
 	SecretKey    string   `json:"-"`
 	SessionToken string   `json:"-"`
 }
 
-// resolve fills in what was left to the profile.
+// resolve fills in the profile's defaults and validates the configuration.
 func (c *Config) resolve() error {
 	p, known := profiles[c.Profile]
 	c.Time, c.Rate = cmp.Or(c.Time, p.time), cmp.Or(c.Rate, p.rate)
@@ -99,7 +98,7 @@ func (c *Config) resolveMode() error {
 	return nil
 }
 
-// The names of several workloads at once.
+// Names that select a group of workloads.
 const (
 	allWorkloads   = "mixed"
 	queueWorkloads = "sqs"
@@ -107,7 +106,7 @@ const (
 	eventWorkloads = "events"
 )
 
-// resolveWorkloads leaves the names of single workloads, each once.
+// resolveWorkloads expands the group names in c.Workloads into individual workloads, without duplicates.
 func (c *Config) resolveWorkloads() error {
 	asked := c.Workloads
 	c.Workloads, c.named = nil, asked
@@ -142,12 +141,12 @@ func (c *Config) workloads() []workload.Workload {
 	return slices.DeleteFunc(workload.Catalogue(), func(w workload.Workload) bool { return !slices.Contains(c.Workloads, w.Name) })
 }
 
-// profile is what a run does unless it is told otherwise. All have every workload.
+// profile holds the default settings of a run. Every profile runs all workloads.
 type profile struct {
 	time       time.Duration
 	rate       int
-	hold, rest time.Duration // how long a fault lasts, and the calm after it
-	faults     []string      // those that the machine cannot inject are skipped.
+	hold, rest time.Duration // duration of each fault, and of the pause after it
+	faults     []string      // faults that this machine cannot inject are skipped
 }
 
 var profiles = map[string]profile{

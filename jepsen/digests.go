@@ -12,18 +12,18 @@ import (
 
 const (
 	statesEvery = 2 * time.Second
-	settleTime  = 10 * time.Second // for the nodes to come to rest at one entry
+	settleTime  = 10 * time.Second // how long to wait for all nodes to reach the same log index
 )
 
-// watchStates samples the nodes' states until ctx ends. Under load only some are at the same
-// entry; but a node that has diverged may be replaced, or get a snapshot, before the end.
+// watchStates samples the nodes' state digests until ctx ends. Under load, only some samples share a log index, but
+// checking only at the end would miss a diverged node that was since replaced or sent a snapshot.
 func (r *run) watchStates(ctx context.Context) {
 	for ctxtime.Sleep(ctx, statesEvery) {
 		r.sampleStates(ctx)
 	}
 }
 
-// settleStates samples the states of an idle cluster until all can be compared.
+// settleStates samples the state digests of an idle cluster until all nodes are at the same log index.
 func (r *run) settleStates(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, settleTime)
 	defer cancel()
@@ -34,8 +34,7 @@ func (r *run) settleStates(ctx context.Context) {
 	}
 }
 
-// sampleStates asks all nodes at once for the digest of their whole state, and reports whether
-// they were at the same entry.
+// sampleStates fetches the state digest of all nodes concurrently, and reports whether they were at the same log index.
 func (r *run) sampleStates(ctx context.Context) bool {
 	nodes := r.cluster.Nodes()
 	indexes := make([]uint64, len(nodes))
@@ -51,7 +50,7 @@ func (r *run) sampleStates(ctx context.Context) bool {
 	return indexes[0] > 0 && len(slices.Compact(indexes)) == 1
 }
 
-// addState puts a digest into the newest sample of a node, if it was ready then.
+// addState stores a digest in a node's newest sample if that sample shows the node ready, and reports whether it did.
 func (s *samples) addState(node string, state history.Digest) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

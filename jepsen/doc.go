@@ -1,30 +1,29 @@
-// Package jepsen is the fault-injection harness: it starts brokers as processes,
-// breaks what they stand on, records what clients saw, and judges the history.
-// [Run] does all of that, for `holdfast jepsen`; [Check] judges its folder again.
+// Package jepsen is the fault-injection harness. It starts brokers as processes, injects faults, records what clients
+// observe, and checks that history. [Run] does all of this for `holdfast jepsen`; [Check] rechecks the directory of an
+// earlier run.
 //
-// It imports no room of the broker and knows it by HTTP alone, so that a mistake
-// in the broker cannot hide in the judge.
+// The harness imports none of the broker's packages and uses only HTTP, so that a bug in the broker cannot also be
+// present in the checker and go unnoticed.
 //
-//	fault        processes that are killed, damaged files, disks, clocks and links that fail
-//	nemesis      the catalogue of faults, their plan, and the cluster that suffers them
-//	balance      a load balancer that follows the readiness of nodes
-//	trial        three nodes behind it, to try out (make cluster)
-//	workload     clients that record what they asked and were told
-//	history      the record
-//	checker      what a history proves about the broker
-//	report       what a run has shown, as text, JSON and a page
-//	ledger       the account of all runs
-//	mutants      bugs that the harness must find (`make mutants`)
-//	elasticmq    the harness against another server (`make elasticmq`)
-//	bench        load, measured against an echo server (`holdfast bench`)
-//	mutate       does a test fail when a line of a room is broken? (`make mutate`)
-//	conformance  what AWS answers, case by case
-//	hosts        the binary in containers, on shared folders, behind nohup (`make hosts`)
-//	manual       the commands in the pages of docs/ (`make manual`)
-//	console      the web console in a real browser (`make test-console`)
-//	testdata     data folders of released versions, and their answers (`make record`)
-//	clients      AWS SDKs in other languages (`make test-clients`)
+//	fault        killed processes, damaged files, and failing disks, clocks and network links
+//	nemesis      the fault catalog, the fault plan, and the cluster under test
+//	balance      a load balancer that routes to ready nodes
+//	trial        three nodes behind that balancer, for experiments (`make cluster`)
+//	workload     clients that record their requests and responses
+//	history      the recorded operations
+//	checker      checks a history for violations of the broker's guarantees
+//	report       the results of a run as text, JSON and HTML
+//	ledger       a log of all runs
+//	mutants      deliberate bugs that the harness must find (`make mutants`)
+//	elasticmq    runs the harness against ElasticMQ (`make elasticmq`)
+//	bench        a load generator, compared with an echo server (`holdfast bench`)
+//	mutate       mutation testing: checks that breaking a line fails a test (`make mutate`)
+//	conformance  checks responses against those of AWS, case by case
+//	hosts        the binary in containers, on shared directories and under nohup (`make hosts`)
+//	manual       runs the commands shown in docs/ (`make manual`)
+//	console      tests the web console in a real browser (`make test-console`)
+//	testdata     data directories of released versions, with their responses (`make record`)
+//	clients      tests with AWS SDKs in other languages (`make test-clients`)
 //
-// The tests of this package run the real binary: the one in HOLDFAST_BIN, or one
-// that they build.
+// This package's tests run the real binary: HOLDFAST_BIN if it is set, or else one that they build.
 package jepsen

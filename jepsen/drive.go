@@ -17,16 +17,16 @@ import (
 )
 
 const (
-	// warmUp lets leases, windows and retries begin before the first fault.
+	// warmUp is the delay before the first fault, so that visibility timeouts, windows and retries are under way.
 	warmUp = 3 * time.Second
-	// lookEvery is how often the history so far is judged, unless that would take more
-	// than one part in lookShare of the time. No run has fewer than fewestLooks.
+	// lookEvery is how often the partial history is checked. The interval grows so that checking takes at most
+	// 1/lookShare of the time, but every run gets at least fewestLooks checks.
 	lookEvery   = 5 * time.Second
 	lookShare   = 20
 	fewestLooks = 8
 )
 
-// drive runs the load and the plan until that is enough, or a promise is broken.
+// drive runs the load and the fault plan until the run's time and coverage goals are met, or a property is violated.
 func (r *run) drive(ctx context.Context, load workload.Load) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -53,7 +53,8 @@ func (r *run) drive(ctx context.Context, load workload.Load) error {
 	return context.Cause(ctx)
 }
 
-// witness records the error of a step if it is a violation that only the nemesis can see.
+// witness records a step's error as a violation if it is one that only the nemesis can observe, and then returns
+// errViolation. It returns any other error unchanged.
 func (r *run) witness(err error) error {
 	var property string
 	switch {
@@ -72,8 +73,8 @@ func (r *run) witness(err error) error {
 	return errViolation
 }
 
-// watch judges the history as it grows and tells how far the run is. It returns when ctx
-// ends, or with the reason why the run must.
+// watch periodically checks the growing history and reports progress. It returns nil when ctx ends, or the error that
+// must stop the run.
 func (r *run) watch(ctx context.Context, start time.Time, covered *atomic.Bool) error {
 	var cost time.Duration
 	for ctxtime.Sleep(ctx, min(max(lookEvery, lookShare*cost), r.Config.Time/fewestLooks)) {
@@ -106,11 +107,11 @@ func (r *run) judgeSoFar() *report.Report {
 	sofar.Injected = maps.Clone(r.Injected)
 	r.mu.Unlock()
 	sofar.ongoing = true
-	sofar.Checks.Samples = r.samples.all() // first, so that the history has every fault that they show
+	sofar.Checks.Samples = r.samples.all() // read before the history, so that it includes every fault that the samples show
 	return sofar.judge(r.recorder.Operations()).Report
 }
 
-// recordFaults returns the function by which the nemesis says what it does.
+// recordFaults returns the callback through which the nemesis reports the start and end of each fault.
 func (r *run) recordFaults() func(nemesis.Event) {
 	var end func()
 	return func(e nemesis.Event) {

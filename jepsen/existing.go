@@ -18,8 +18,8 @@ const (
 	removeTimeout = 30 * time.Second
 )
 
-// testExisting loads servers that others run, and removes what it has made there. Its
-// clients are configured here alone: they read no profile and ask no metadata service.
+// testExisting runs the load against servers that are already running, and then deletes the resources it created. Its
+// SDK clients are configured only here: they read no AWS profile and contact no metadata service.
 func (r *run) testExisting(ctx context.Context) error {
 	r.Version = "unknown"
 	target := r.Config.Target
@@ -41,13 +41,13 @@ func (r *run) testExisting(ctx context.Context) error {
 	if err := env.ProbeNodes(ctx); err != nil {
 		return err
 	}
-	r.Checks.Cluster = true // one endpoint may be the balancer of many nodes
+	r.Checks.Cluster = true // even a single endpoint may be a load balancer for several nodes
 	load := workload.Mix(env, r.Config.workloads())
 	defer r.remove(context.WithoutCancel(ctx), load)
 	return r.exercise(ctx, load)
 }
 
-// reach finds a wrong address or certificate before anything is made. Any answer will do.
+// reach detects a wrong address or certificate before any resource is created. Any HTTP response counts as success.
 func reach(ctx context.Context, transport http.RoundTripper, endpoint string) (*url.URL, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*dialTimeout)
 	defer cancel()

@@ -16,14 +16,14 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// The nodes are set so that a run of a minute meets both sides of each limit.
+// Node settings that are low enough for a one-minute run to exercise both sides of each limit.
 const (
 	dedupWindow   = 10 * time.Second
 	purgeWait     = 5 * time.Second
 	inFlightLimit = 500
 )
 
-// testOwnCluster starts three nodes, tests them, and leaves only their logs.
+// testOwnCluster starts three nodes, tests them, and removes everything except their logs.
 func (r *run) testOwnCluster(ctx context.Context) error {
 	o, err := r.clusterOptions()
 	if err != nil {
@@ -97,7 +97,7 @@ func (r *run) loadOwnCluster(ctx context.Context) error {
 	defer func() {
 		ended, cancel := context.WithCancel(ctx)
 		cancel()
-		_ = load.Remove(ended) // closes its endpoints; its queues go with the nodes
+		_ = load.Remove(ended) // only closes the load's endpoints; its queues are deleted with the nodes
 	}()
 	return r.exercise(ctx, load)
 }
@@ -109,7 +109,7 @@ func (r *run) nodeNames() (names []string) {
 	return names
 }
 
-// dumpLogs ends the nodes and takes their logs as witnesses.
+// dumpLogs kills the nodes and dumps their write-ahead logs, as evidence for the checker.
 func (r *run) dumpLogs(ctx context.Context, binary string) (err error) {
 	if err := r.cluster.Kill(); err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/jepsen/nemesis"
 )
 
-// makePlan settles the faults before any node runs, for the longest that the run may take.
+// makePlan plans the faults before any node starts, covering the run's maximum duration.
 func (r *run) makePlan(ctx context.Context, o nemesis.Options) error {
 	c := r.Config
 	if c.NoFaults {
@@ -38,7 +38,7 @@ func (r *run) makePlan(ctx context.Context, o nemesis.Options) error {
 	return r.directory.writeJSON(planFile, r.plan)
 }
 
-// chooseFaults returns those that are wanted and possible, and notes the others.
+// chooseFaults returns the requested faults that this machine can inject, and records the others as skipped.
 func (r *run) chooseFaults(findings []nemesis.Finding) ([]string, error) {
 	asked := r.Config.Faults
 	if len(asked) == 0 {
@@ -70,8 +70,8 @@ func (r *run) chooseFaults(findings []nemesis.Finding) ([]string, error) {
 	return possible, nil
 }
 
-// planMinima asks for half of the faults and elections that are planned within the time of
-// the run, for each of those faults that the profile names, and for all that the user names.
+// planMinima returns the run's coverage minimums: half of the faults and elections planned within c.Time, one of each
+// such fault that the profile names, and one of every fault that the user names.
 func planMinima(c Config, plan nemesis.Plan, faults []string) []checker.Minimum {
 	due, steps, elections := slices.Clone(c.Faults), 0, 0
 	for _, step := range plan.Steps {
@@ -87,7 +87,7 @@ func planMinima(c Config, plan nemesis.Plan, faults []string) []checker.Minimum 
 		}
 	}
 	minima := []checker.Minimum{{Counter: allFaults, Count: (steps + 1) / 2}, {Counter: leaderChanges, Count: (elections + 1) / 2}}
-	if slices.ContainsFunc(plan.Steps[:steps], func(s nemesis.Step) bool { return s.Fault == "kill-all" }) { // which leaves the calls under way without an answer
+	if slices.ContainsFunc(plan.Steps[:steps], func(s nemesis.Step) bool { return s.Fault == "kill-all" }) { // kill-all leaves in-flight calls without a response
 		minima = append(minima, checker.Minimum{Counter: checker.UnknownOutcomes, Count: 1})
 	}
 	for _, name := range faults {
@@ -98,7 +98,7 @@ func planMinima(c Config, plan nemesis.Plan, faults []string) []checker.Minimum 
 	return minima
 }
 
-// deposes reports whether no leader can outlast the step.
+// deposes reports whether the step always forces a leader election.
 func deposes(step nemesis.Step) bool {
 	switch step.Fault {
 	case "kill-majority", "kill-all", "power-majority", "power-all", "rolling-restart":

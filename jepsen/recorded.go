@@ -7,8 +7,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// Check judges the run in a folder again, also one whose harness was killed. It changes
-// nothing.
+// Check rechecks the run recorded in dir, even if its harness was killed. It does not modify the directory.
 func Check(dir string) (*Result, error) {
 	f := directory(dir)
 	r, err := f.readRecord()
@@ -23,7 +22,7 @@ func Check(dir string) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(operations) < r.Recorded { // without its drain, it would show losses that never were
+	if len(operations) < r.Recorded { // a history without its final drain would show false message losses
 		return nil, fmt.Errorf("%s is truncated: it has %d of %d operations", f.path(historyFile), len(operations), r.Recorded)
 	}
 	if r.Duration == 0 {
@@ -39,8 +38,8 @@ func Check(dir string) (*Result, error) {
 	return r.judge(operations), nil
 }
 
-// ReplayConfig returns what repeats the run in a folder, with its plan, on a target. The
-// folder may come from anybody, so no program is run and no address called on its word.
+// ReplayConfig returns the configuration that repeats the run in dir, with the same fault plan, against target. The
+// directory is untrusted, so the binaries and endpoints recorded there are never used.
 func ReplayConfig(dir string, target Target) (Config, error) {
 	r, err := directory(dir).readRecord()
 	if err != nil {

@@ -24,7 +24,7 @@ const (
 // errViolation ends a run early.
 var errViolation = errors.New("a property was violated")
 
-// run is one call of Run.
+// run holds the state of one call to Run.
 type run struct {
 	mu sync.Mutex // guards Injected and Witnessed while faults are injected
 	record
@@ -33,14 +33,14 @@ type run struct {
 	recorder  *history.Recorder
 	samples   *samples
 	plan      nemesis.Plan
-	cluster   *nemesis.Cluster // nil in the mode Existing
+	cluster   *nemesis.Cluster // nil when Config.Mode is Existing
 	telling   sync.Mutex
 }
 
-// Run loads a cluster, injects faults, and judges what the clients saw. It stops at the
-// first violation. When ctx ends, it undoes what it has done and judges the history so far.
+// Run puts a cluster under load, injects faults, and checks what the clients observed. It stops at the first violation.
+// If ctx ends, it cleans up and checks the history so far.
 //
-// There is an error only if the run could not begin; later ones are told by the report.
+// Run returns an error only if the run could not start. Later errors appear in the report.
 func Run(ctx context.Context, c Config) (*Result, error) {
 	if err := c.resolve(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUsage, err)
@@ -55,7 +55,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	}
 	r := &run{directory: dir, recorder: history.NewRecorder(operations), samples: &samples{}, record: record{
 		Config: c, Replay: c.Replay, Started: time.Now().UTC(), Injected: map[string]int{}, Skipped: map[string]string{},
-		Prefix: "jepsen-" + strings.ToLower(rand.Text()[:10]), // not by the seed, which two runs may share
+		Prefix: "jepsen-" + strings.ToLower(rand.Text()[:10]), // not derived from the seed, which two runs may share
 	}}
 	r.tell("profile %s, seed %d, mode %s: %s at %d calls/s; files in %s", c.Profile, c.Seed, c.Mode, c.Time, c.Rate, dir)
 
@@ -69,7 +69,7 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	switch {
 	case err != nil && ctx.Err() != nil:
 		r.doubt("the run was interrupted")
-	case errors.Is(err, nemesis.ErrNoRecovery): // P18 decides whether the nodes or the machine are to blame
+	case errors.Is(err, nemesis.ErrNoRecovery): // the P18-recovery check decides whether the nodes or the machine are at fault
 		r.doubt("%v", err)
 	case !errors.Is(err, errViolation):
 		r.fail(err)
@@ -78,19 +78,19 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	return r.conclude(), nil
 }
 
-// exercise takes a load from its setup to its drain.
+// exercise sets up a load, runs it with the planned faults, and drains it.
 func (r *run) exercise(ctx context.Context, load workload.Load) error {
 	r.tell("setting up under the prefix %s: %s", r.Prefix, strings.Join(r.Config.Workloads, ", "))
 	setup, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout)
 	defer cancel()
-	// A call that is cut short at once could make its queue after the queues were removed.
+	// Delay the cancellation: an aborted call could still create its queue after cleanup has removed the queues.
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(workload.DefaultTimeout, cancel) })()
 	minima, err := load.Setup(setup, &r.Checks)
 	if err != nil {
 		return err
 	}
 	r.Minima = append(r.Minima, minima...)
-	if err := r.directory.writeJSON(recordFile, r.record); err != nil { // for Check, should the harness be killed
+	if err := r.directory.writeJSON(recordFile, r.record); err != nil { // lets Check work even if the harness is killed
 		return err
 	}
 	if err := r.drive(ctx, load); err != nil {
@@ -130,7 +130,7 @@ func (r *run) drain(ctx context.Context, load workload.Load) error {
 	return nil
 }
 
-// conclude judges the run and writes the rest of its files.
+// conclude checks the history and writes the run's remaining files.
 func (r *run) conclude() *Result {
 	operations := r.recorder.Operations()
 	r.Duration, r.Recorded, r.Checks.Samples = r.recorder.Now(), len(operations), r.samples.all()
@@ -154,14 +154,14 @@ func (r *run) doubt(format string, args ...any) {
 	r.Doubts = append(r.Doubts, fmt.Sprintf(format, args...))
 }
 
-// fail notes a failure of the harness, unless err is nil.
+// fail records an error of the harness itself, unless err is nil.
 func (r *run) fail(err error) {
 	if err != nil {
 		r.Failures = append(r.Failures, err.Error())
 	}
 }
 
-// tell gives a line of progress, with the time of the history.
+// tell emits a progress line, prefixed with the time on the history's clock.
 func (r *run) tell(format string, args ...any) {
 	if r.Config.Progress == nil {
 		return
@@ -171,7 +171,7 @@ func (r *run) tell(format string, args ...any) {
 	r.Config.Progress(fmt.Sprintf("%6.1fs  ", r.recorder.Now().Seconds()) + fmt.Sprintf(format, args...))
 }
 
-// background runs f beside the caller. stop ends its context and waits for it.
+// background runs f in a goroutine. stop cancels f's context and waits for f to return.
 func background(ctx context.Context, f func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
@@ -182,11 +182,11 @@ func background(ctx context.Context, f func(context.Context)) (stop func()) {
 	}
 }
 
-// stallTick is how long the harness sleeps to see whether it wakes in time.
+// stallTick is the sleep interval with which watchStalls detects that the harness was stalled.
 const stallTick = 50 * time.Millisecond
 
-// watchStalls records when the harness oversleeps, until ctx ends: no node is blamed for
-// being late on a machine that stands still.
+// watchStalls records each time that the harness oversleeps, until ctx ends, so that the checker does not blame a node
+// for delays while the whole machine was stalled.
 func watchStalls(ctx context.Context, recorder *history.Recorder) {
 	for last := recorder.Now(); ctxtime.Sleep(ctx, stallTick); {
 		now := recorder.Now()

@@ -17,23 +17,23 @@ type (
 		Config    Config
 		Tags      []policy.Tag
 	}
-	// UpdateMapping replaces the configuration of a mapping that is still at Revision, and returns the mapping.
+	// UpdateMapping replaces a mapping's configuration if its revision still equals Revision, and returns the mapping.
 	UpdateMapping struct {
 		Key
 		Revision uint64
 		Config   Config
 	}
-	// CreateMappingAs is CreateMapping by a known caller.
+	// CreateMappingAs is a CreateMapping that also records the caller's identity.
 	CreateMappingAs struct {
 		CreateMapping
 		Writer policy.Identity
 	}
-	// UpdateMappingAs is UpdateMapping by a known caller.
+	// UpdateMappingAs is an UpdateMapping that also records the caller's identity.
 	UpdateMappingAs struct {
 		UpdateMapping
 		Writer policy.Identity
 	}
-	// DeleteMapping begins to delete a mapping, and returns it.
+	// DeleteMapping moves a mapping to the Deleting status, and returns it.
 	DeleteMapping struct{ Key }
 	// TagMapping sets and removes tags.
 	TagMapping struct {
@@ -41,13 +41,13 @@ type (
 		Set    []policy.Tag
 		Remove []string
 	}
-	// CompleteTransition reports that the poller has adopted a revision and, if the mapping is not
-	// Active, that no invocation is running. It does nothing if the mapping is gone or has changed.
+	// CompleteTransition records that the poller has adopted a revision and, if the mapping is not Active, that no
+	// invocation is running. It has no effect if the mapping was deleted or has a newer revision.
 	CompleteTransition struct {
 		Key
 		Revision uint64
 	}
-	// ResumeMappings resumes the mappings that a restore has paused.
+	// ResumeMappings resumes the mappings that were paused by a restore from backup.
 	ResumeMappings struct{}
 
 	// GetMapping is a read that returns a Mapping.
@@ -55,8 +55,8 @@ type (
 	// ListMappings is a read that returns a Page of an account's mappings, in the order of their UUIDs.
 	ListMappings struct {
 		Account             string
-		QueueName, Function string // empty: any
-		After               string // a UUID
+		QueueName, Function string // filters; empty matches any queue or function
+		After               string // list only mappings whose UUID sorts after this one
 		Limit               int
 	}
 	// Page is the result of ListMappings. It omits tags and writers, which could add megabytes.
@@ -66,13 +66,13 @@ type (
 	}
 )
 
-// Error is the error of a command.
+// Error is the error that a mapping command returns.
 type Error struct {
 	Code string
-	UUID string // of the existing mapping, if the code is Conflict
+	UUID string // UUID of the existing mapping, if Code is Conflict
 }
 
-// The codes of errors. They are stored, so they never change.
+// The values of Error.Code. They are persisted, so they must never change.
 const (
 	NotFound        = "NotFound"
 	Conflict        = "Conflict" // the queue already has a mapping to the function
@@ -176,7 +176,7 @@ func (s *State) tag(c TagMapping) error {
 	return nil
 }
 
-// maxPageFilters ends a page early, once its filter patterns have this many bytes.
+// maxPageFilters ends a page early once the filter patterns on it total this many bytes.
 const maxPageFilters = 256 << 10
 
 func (s *State) list(c ListMappings) (page Page) {

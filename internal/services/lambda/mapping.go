@@ -1,8 +1,8 @@
-// Package lambda is the replicated state of Lambda event source mappings. It is pure.
+// Package lambda is the deterministic, replicated state of Lambda event source mappings.
 //
-// Every change gives a mapping a new revision and a transitional status, such as Disabling. The
-// leader's poller adopts the revision and proposes CompleteTransition, which makes the status final.
-// Package lambdaapi validates a configuration, including its queue and function, before proposing it.
+// Every change gives a mapping a new revision and a transitional status, such as Disabling. The leader's poller adopts
+// the revision and proposes CompleteTransition, which makes the status final. Package lambdaapi validates a
+// configuration, including its queue and function, before proposing it.
 package lambda
 
 import (
@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// MaxMappings is the number of mappings that an account can have. It is a share.Limit.
+	// MaxMappings is the maximum number of mappings per account. It is enforced as a share.Limit.
 	MaxMappings = 1000
 	// MaxTags is the number of tags that a mapping can have.
 	MaxTags = 50
@@ -28,7 +28,7 @@ const (
 	transitionTimeout = 16 * time.Minute
 )
 
-// QueueActions are what a mapping does to its queue.
+// QueueActions are the IAM actions that a mapping performs on its source queue.
 var QueueActions = []string{"sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"}
 
 // Key identifies a mapping.
@@ -39,7 +39,7 @@ func (k Key) ARN(scope arns.Scope) string {
 	return scope.Mapping(arns.Key{Account: k.Account, Name: k.UUID})
 }
 
-// ResourceID names the mapping for authorization.
+// ResourceID returns the ID that identifies the mapping for authorization.
 func (k Key) ResourceID() fsm.ResourceID {
 	return fsm.ResourceID{Type: resourceType, Account: k.Account, Name: k.UUID}
 }
@@ -56,10 +56,10 @@ type Config struct {
 	BatchSize               int
 	BatchingWindow          time.Duration
 	ReportBatchItemFailures bool
-	MaximumConcurrency      int      // 0: no limit
-	Filters                 []string // event patterns, of which a message must match one
+	MaximumConcurrency      int      // 0 means no limit
+	Filters                 []string // event patterns; a message must match at least one
 
-	// These are stored and returned, and have no effect.
+	// The remaining fields are stored and returned by the API, but have no effect.
 	KMSKeyARN                      string
 	Metrics                        []string
 	MinimumPollers, MaximumPollers int
@@ -70,7 +70,7 @@ type Config struct {
 // Status is what AWS calls the State of a mapping.
 type Status string
 
-// Enabled and Disabled are final. The others are transitional.
+// Enabled and Disabled are the final statuses of a mapping. The others are transitional.
 const (
 	Creating  Status = "Creating"
 	Enabling  Status = "Enabling"
@@ -94,19 +94,19 @@ const (
 // Mapping is an event source mapping. Its slices are shared with the state, and must not be changed.
 type Mapping struct {
 	Key
-	// QueueName names a queue of the mapping's own account. There are no execution roles, so the
-	// queue policy of another account could not grant a mapping access.
+	// QueueName is the source queue, always in the mapping's own account. Holdfast has no execution roles, so another
+	// account's queue policy would have no principal to grant access to.
 	QueueName string
 	Config
 	Tags []policy.Tag // sorted by key
-	// Writer is who last created or updated it, without policies. The queue's policy is evaluated
-	// for that caller. It is zero if that was before WriterVersion.
+	// Writer is the caller who last created or updated the mapping, without that caller's policies. The queue's policy
+	// is evaluated for this identity. Writer is zero for a mapping last written before WriterVersion.
 	Writer policy.Identity
 
-	Revision     uint64 // incremented by every change except those of tags and CompleteTransition
+	Revision     uint64 // incremented by every change except tagging and CompleteTransition
 	Status       Status
 	Reason       Reason
-	Paused       bool // by a restore, until ResumeMappings or until the mapping is disabled
+	Paused       bool // set by a restore; cleared by ResumeMappings or by disabling the mapping
 	LastModified clustertime.Time
 }
 
@@ -124,7 +124,7 @@ func (m Mapping) Active() bool { return m.Enabled && !m.Paused && m.Status != De
 // InTransition reports whether the mapping is waiting for CompleteTransition.
 func (m Mapping) InTransition() bool { return m.Status != Enabled && m.Status != Disabled }
 
-// busy reports whether updates and deletion are rejected.
+// busy reports whether the mapping is in a transition during which updates and deletion are rejected.
 func (m Mapping) busy() bool {
 	return m.Status == Creating || m.Status == Updating || m.Status == Deleting
 }

@@ -14,7 +14,7 @@ const Name = "lambda"
 
 const resourceType fsm.ResourceType = 2
 
-// Service is the state machine part of the service.
+// Service registers the Lambda commands, results and state with the state machine.
 var Service = &fsm.Service{
 	Name:  Name,
 	Since: 5,
@@ -47,7 +47,7 @@ func describe(command any) (info fsm.CommandInfo) {
 		info.Resource = c.ResourceID()
 	}
 	switch c := command.(type) {
-	case CreateMapping, CreateMappingAs: // its UUID is new, so no policy or precondition can name it
+	case CreateMapping, CreateMappingAs: // the UUID is new, so no policy or precondition can refer to it yet
 		return fsm.CommandInfo{Grows: true, Defines: info.Resource.Account}
 	case UpdateMappingAs:
 		if c.Config.Enabled && len(c.Config.Filters) > 0 {

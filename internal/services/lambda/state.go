@@ -10,22 +10,23 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// State implements fsm.State.
+// State holds all event source mappings. It implements fsm.State.
 type State struct {
 	mappings []Mapping // sorted by key
-	// deadline is the earliest deadline of a transition, or 0. The leader asks for it after every batch.
+	// deadline is when the first transition times out, or 0. It is cached because the leader reads it after every
+	// batch.
 	deadline clustertime.Time
 
 	ledger  usage.Ledger
-	charged map[Key]usage.Amount // what each mapping has in it
+	charged map[Key]usage.Amount // amount currently recorded in ledger for each mapping
 }
 
 func stateOf(v fsm.View) *State { return fsm.StateOf(v, Name, func() *State { return new(State) }) }
 
-// Mappings returns all mappings, sorted by account and UUID. The result may be kept beyond the view.
+// Mappings returns a copy of all mappings, sorted by account and UUID, which stays valid after the view ends.
 func Mappings(v fsm.View) []Mapping { return slices.Clone(stateOf(v).mappings) }
 
-// Lookup returns one mapping.
+// Lookup returns the mapping with the given key, and whether it exists.
 func Lookup(v fsm.View, key Key) (Mapping, bool) {
 	if m := stateOf(v).find(key); m != nil {
 		return *m, true
@@ -82,7 +83,7 @@ func (s *State) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
 	return s.Read(e.Now(), command)
 }
 
-// complete makes the status of a mapping final. It may remove the mapping.
+// complete ends a mapping's transition: it removes a Deleting mapping, and gives any other its final status.
 func (s *State) complete(e fsm.Entry, m *Mapping) {
 	switch {
 	case m.Status == Deleting:
@@ -137,7 +138,7 @@ func (s *State) updateDeadline() {
 	}
 }
 
-// Recover has nothing to take out of service, because a command changes a mapping only in its last step.
+// Recover has nothing to quarantine after a panic, because a command modifies a mapping only in its last step.
 func (*State) Recover(fsm.Entry, any, [][]byte) fsm.ResourceID { return fsm.ResourceID{} }
 
 // SkipIdentifiers does nothing, because UUIDs are random.

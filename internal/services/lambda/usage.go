@@ -8,14 +8,14 @@ import (
 
 var kindMappings = &usage.Kind{Name: "event source mappings", Class: usage.Definitions}
 
-// mappingOverhead is the estimated bytes of a mapping besides its filters and tags.
+// mappingOverhead is the estimated memory of a mapping in bytes, excluding its filters and tags.
 const mappingOverhead = 1000
 
 // Usage implements fsm.State.
 func (s *State) Usage() *usage.Ledger { return &s.ledger }
 
-// recount must follow the creation or removal of a mapping, and every change of its filters, tags or writer.
-// Only the leader compiles the filters, but any replica must have the memory to lead.
+// recount updates a mapping's ledger entry. Call it after creating or removing the mapping, or changing its filters,
+// tags or writer. Compiled filters count on every replica, because any replica may become the leader and compile them.
 func (s *State) recount(key Key) {
 	s.ledger.Add(key.Account, kindMappings, s.charged[key].Times(-1))
 	delete(s.charged, key)

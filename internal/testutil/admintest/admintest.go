@@ -23,7 +23,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// Node is a ready node, and a caller of its admin port.
+// Node is a running test node, with the credentials that sign requests to its admin port.
 type Node struct {
 	*testbroker.Broker
 	T    *testing.T
@@ -31,13 +31,13 @@ type Node struct {
 	key  sigv4.Credentials
 }
 
-// Run runs a test in a synctest bubble. The caller is the operator.
+// Run runs a test in a synctest bubble, against a Node whose requests are signed as the operator.
 func Run(t *testing.T, test func(*Node)) { RunOf(t, services.All(), func(*cluster.Config) {}, test) }
 
-// RunOf is Run with the given services and a change to the node's configuration.
+// RunOf is like Run, but runs the given services and applies option to the node's configuration.
 func RunOf(t *testing.T, all services.List, option func(*cluster.Config), test func(*Node)) {
 	synctest.Test(t, func(t *testing.T) {
-		b, err := testbroker.StartNodeOf(all, func(c *cluster.Config) { c.DiskReserve, c.Memory = -1, 1<<40 }, option) // it has no disk, so no finding disk-low
+		b, err := testbroker.StartNodeOf(all, func(c *cluster.Config) { c.DiskReserve, c.Memory = -1, 1<<40 }, option) // the node has no disk, so suppress the disk-low finding
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,12 +47,12 @@ func RunOf(t *testing.T, all services.List, option func(*cluster.Config), test f
 			Node: b.Node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler), RootKey: root, MetricsQueues: 10,
 			APIURL: func(string) string { return "" },
 		})
-		time.Sleep(5 * time.Second) // until the node is ready
+		time.Sleep(5 * time.Second) // wait, in virtual time, for the node to become ready
 		test(&Node{b, t, port, root})
 	})
 }
 
-// Must ends the test if a call has failed.
+// Must fails the test immediately if err is not nil.
 func (n *Node) Must(_ any, err error) {
 	n.T.Helper()
 	if err != nil {
@@ -60,8 +60,8 @@ func (n *Node) Must(_ any, err error) {
 	}
 }
 
-// Expect sends a request such as "PUT /path BODY", and returns the body of the response. The status
-// and the body, joined by a space, must match each pattern, unless it begins with "!" and must not.
+// Expect sends a request such as "PUT /path BODY", and returns the response body. The text "STATUS BODY" must match
+// every pattern, except that it must not match a pattern that begins with "!".
 func (n *Node) Expect(line string, patterns ...string) string {
 	n.T.Helper()
 	method, rest, _ := strings.Cut(line, " ")
@@ -79,16 +79,17 @@ func (n *Node) Expect(line string, patterns ...string) string {
 	return response.Body.String()
 }
 
-// Decode reads the response to a request that must succeed.
+// Decode sends a request, expects status 200, and decodes the JSON response into out.
 func (n *Node) Decode(line string, out any) {
 	n.T.Helper()
 	n.Must(nil, json.Unmarshal([]byte(n.Expect(line, "^200 ")), out))
 }
 
-// ExpectFindings compares the findings other than advice, each given as "KIND SUBJECT-TYPE NAME", and returns them.
+// ExpectFindings checks the node's findings, excluding advice, against want ("KIND SUBJECT-TYPE NAME"), and returns
+// them.
 func (n *Node) ExpectFindings(want ...string) []trouble.Finding {
 	n.T.Helper()
-	time.Sleep(time.Millisecond) // or the previous examination would still be fresh
+	time.Sleep(time.Millisecond) // advance the clock, so that the cached findings are not reused
 	var found trouble.Selection
 	n.Decode("GET /trouble?fresh=true&only=trouble&nodes=false", &found)
 	var got []string
@@ -101,7 +102,7 @@ func (n *Node) ExpectFindings(want ...string) []trouble.Finding {
 	return found.Findings
 }
 
-// CheckMetricsTable compares a table of docs/metrics.md with the metrics whose names start with the table's.
+// CheckMetricsTable checks that the named table in docs/metrics.md matches the metrics with that name as prefix.
 func (n *Node) CheckMetricsTable(name string) {
 	n.T.Helper()
 	rows := [][]string{{"name", "type", "labels", "meaning"}}
@@ -113,13 +114,13 @@ func (n *Node) CheckMetricsTable(name string) {
 	table.Check(n.T, "../../../../docs/metrics.md", name, rows)
 }
 
-// User creates a user whose policy has the statements, and returns it as the caller.
+// User creates a user with the given policy statements, and returns a Node that signs requests as that user.
 func (n *Node) User(name string, statements ...string) *Node {
 	n.T.Helper()
 	return n.UserOf(n.Account, name, statements...)
 }
 
-// UserOf is User for any account.
+// UserOf is like User, but creates the user in the account with the given ID.
 func (n *Node) UserOf(id, name string, statements ...string) *Node {
 	n.T.Helper()
 	account := "/accounts/" + id
@@ -129,7 +130,7 @@ func (n *Node) UserOf(id, name string, statements ...string) *Node {
 	return &Node{n.Broker, n.T, n.port, sigv4.Credentials{ID: added.Key.ID, Secret: added.Key.Secret}}
 }
 
-// Statement is a statement of a policy. The effect is Allow or Deny.
+// Statement returns a policy statement as JSON. effect is Allow or Deny.
 func Statement(effect, action, resource string) string {
 	return fmt.Sprintf(`{"Effect":%q,"Action":%q,"Resource":%q}`, effect, action, resource)
 }

@@ -16,7 +16,7 @@ import (
 // Call is one invocation of a Function.
 type Call struct {
 	delivery.Invocation
-	Number  int // from 1
+	Number  int // position among the function's calls, starting at 1
 	At      sqs.Time
 	Records []Record
 }
@@ -31,7 +31,7 @@ type Record struct {
 // call's timeout or when the node drains.
 type Handler func(context.Context, Call) delivery.InvokeResult
 
-// Function records its calls.
+// Function is a fake Lambda function that records its calls.
 type Function struct {
 	Name    string
 	handler Handler
@@ -41,7 +41,7 @@ type Function struct {
 	running, peak int
 }
 
-// AddFunction adds a function to the setting lambda.
+// AddFunction creates a function and adds it to the cluster's lambda setting.
 func (l *Leader) AddFunction(name string, handler Handler) *Function {
 	l.t.Helper()
 	f := &Function{Name: name, handler: handler}
@@ -82,7 +82,7 @@ func ItemFailures(records ...Record) delivery.InvokeResult {
 	return Success(`{"batchItemFailures":[` + strings.Join(items, ",") + `]}`)
 }
 
-// Takes returns a handler that succeeds after some time.
+// Takes returns a handler that succeeds after d, or fails if its context ends first.
 func Takes(d time.Duration) Handler {
 	return func(ctx context.Context, _ Call) delivery.InvokeResult {
 		if !ctxtime.Sleep(ctx, d) {

@@ -28,26 +28,26 @@ const (
 	CommitTime = 2 * time.Millisecond
 )
 
-// Options change the node. The zero value is an ordinary one.
+// Options customize the simulated node. The zero value gives the defaults.
 type Options struct {
-	Memory int64 // as --memory
+	Memory int64 // node memory in bytes, like the --memory flag
 	// Intercept sees each command of Node.Do before it is applied. It may sleep, and an error fails the command.
 	Intercept func(raftfsm.Command) error
-	// Node changes what the poller gets of its node.
+	// Node modifies the worker.Node that is passed to the poller.
 	Node func(*worker.Node)
 }
 
-// Leader is a node that leads a cluster.
+// Leader simulates a cluster's leader, running a Poller.
 type Leader struct {
 	Machine *raftfsm.Machine
 	Poller  *lambdaworker.Poller
-	// NoLease makes Node.MayAct false.
+	// NoLease simulates a lost leader lease: while it is set, Node.MayAct returns false.
 	NoLease atomic.Bool
 
 	t         *testing.T
 	options   Options
 	state     *testmachine.Machine
-	tasks     []*worker.Tasks // of each node; the leader's are last
+	tasks     []*worker.Tasks // one per leader so far; the current leader's is last
 	endTerm   func()
 	functions sync.Map // *Function by name
 	urls      []string
@@ -80,7 +80,7 @@ func Run(t *testing.T, options Options, test func(t *testing.T, l *Leader)) {
 	})
 }
 
-// Now is cluster time.
+// Now returns the cluster time.
 func Now() sqs.Time { return testmachine.Now() }
 
 // TransferLeadership ends the term, and starts the next with the Poller of another node. The calls
@@ -118,7 +118,7 @@ func (l *Leader) Restart() {
 	l.NoLease.Store(false)
 }
 
-// Do applies a command at once. It must succeed.
+// Do applies a command immediately, and fails the test if the command fails.
 func (l *Leader) Do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
 	l.t.Helper()
 	outcome, err := l.state.Execute(c, bodies...)

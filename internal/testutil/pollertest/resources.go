@@ -19,7 +19,7 @@ func (l *Leader) Set(name, value string) {
 	l.Do(raftfsm.SetSetting{Name: name, Value: value})
 }
 
-// Queue is a queue of a Leader.
+// Queue is a test queue in a Leader's state machine.
 type Queue struct {
 	sqs.QueueKey
 	DeadLetters *Queue // nil without a redrive policy
@@ -61,7 +61,7 @@ func (q *Queue) SendToGroup(group string, bodies ...string) {
 	}
 }
 
-// SendContent sends a message, after it has filled in its IDs and digests.
+// SendContent fills in a message's IDs and digests, and sends it.
 func (q *Queue) SendContent(c sqs.Content) {
 	q.l.t.Helper()
 	id := q.l.ids.Add(1)
@@ -80,7 +80,7 @@ func (q *Queue) SendContent(c sqs.Content) {
 	}
 }
 
-// Messages returns the messages that are in a state, or in sqs.AnyState.
+// Messages returns the queue's messages in the given state, or all of them for sqs.AnyState.
 func (q *Queue) Messages(state sqs.MessageState) (messages []sqs.Peeked) {
 	q.l.Machine.View(func(v raftfsm.View) {
 		for m := range v.Queues().PeekAll(q.QueueKey, Now()) {
@@ -95,7 +95,7 @@ func (q *Queue) Messages(state sqs.MessageState) (messages []sqs.Peeked) {
 // Len returns the number of messages.
 func (q *Queue) Len() int { return len(q.Messages(sqs.AnyState)) }
 
-// Mapping is an event source mapping of a Leader.
+// Mapping is an event source mapping in a Leader's state machine.
 type Mapping struct {
 	lambda.Key
 	l *Leader
@@ -116,7 +116,7 @@ func (m Mapping) Get() (current lambda.Mapping) {
 	return current
 }
 
-// Update changes the configuration.
+// Update applies change to the mapping's configuration.
 func (m Mapping) Update(change func(*lambda.Config)) {
 	m.l.t.Helper()
 	current := m.Get()
@@ -124,5 +124,5 @@ func (m Mapping) Update(change func(*lambda.Config)) {
 	m.l.Do(lambda.UpdateMapping{Key: m.Key, Revision: current.Revision, Config: current.Config})
 }
 
-// Stats returns the statistics of the current leader.
+// Stats returns the mapping's statistics on the current leader.
 func (m Mapping) Stats() lambdaworker.MappingStats { return m.l.Poller.Stats().Mappings[m.UUID] }

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// run runs a recorder and workers, as a leader does, until stop is called.
+// run starts a metric recorder and the workers, as a leader does. They run until stop is called.
 func (m *machine) run(history *metricstore.Store, parts []metricrecorder.Part, factories []worker.Factory) (recorder *metricrecorder.Recorder, stop func()) {
 	always, logger := func() bool { return true }, slog.New(slog.DiscardHandler)
 	node := worker.Node{

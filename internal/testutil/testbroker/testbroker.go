@@ -32,12 +32,12 @@ type Broker struct {
 	Events    *eventbridge.Client
 	Scheduler *scheduler.Client
 
-	Node    *cluster.Node        // nil after Start
-	Machine *testmachine.Machine // nil after StartNode
+	Node    *cluster.Node        // set by StartNode; nil if the broker was created by Start
+	Machine *testmachine.Machine // set by Start; nil if the broker was created by StartNode
 
 	// Metrics is the metric history. Its first sample precedes every request, so all of them are counted.
 	Metrics     *metricstore.Store
-	AwaitMinute func(ctx context.Context, after metricstore.Minute) (metricstore.Minute, bool) // see worker.Node
+	AwaitMinute func(ctx context.Context, after metricstore.Minute) (metricstore.Minute, bool) // same as worker.Node.AwaitMinute
 
 	api  *httpapi.Server
 	stop func() error
@@ -75,7 +75,7 @@ func StartNode(options ...func(*cluster.Config)) (*Broker, error) {
 	return StartNodeOf(services.All(), options...)
 }
 
-// StartNodeOf is StartNode with the given services.
+// StartNodeOf is like StartNode, but runs the given services.
 func StartNodeOf(all services.List, options ...func(*cluster.Config)) (*Broker, error) {
 	config := cluster.Config{NodeName: "test", InMemory: store.NewInMemory(), Ephemeral: true, Seed: raftfsm.DefaultSettings()}
 	for _, option := range options {

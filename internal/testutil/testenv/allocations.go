@@ -2,8 +2,8 @@ package testenv
 
 import "runtime"
 
-// AllocatedBytes returns how many bytes the process allocates during a call. Tests limit that
-// instead of the call's duration, which depends on the machine.
+// AllocatedBytes returns how many bytes the process allocates during call. Tests assert on allocations rather than on
+// duration, which depends on the machine.
 func AllocatedBytes(call func()) uint64 {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)

@@ -10,8 +10,8 @@ import (
 
 const brokerPackage = "holdfast.internal/cmd/holdfast"
 
-// Broker returns the path of the broker under test: HOLDFAST_BIN, which make sets, or else a
-// build in dir. With flags for go build, such as -race, it is always a build.
+// Broker returns the path of the broker binary under test: HOLDFAST_BIN, which make sets, or else a binary that it
+// builds in dir. If go build flags such as -race are given, it always builds.
 func Broker(dir string, flags ...string) (string, error) {
 	if binary := os.Getenv("HOLDFAST_BIN"); binary != "" && len(flags) == 0 {
 		return filepath.Abs(binary)

@@ -1,10 +1,10 @@
-// Package testenv tells a test which tier it runs in, and builds the broker for it.
+// Package testenv reports which test tier is running, and builds the broker binary for tests.
 //
 // There are three tiers, each of which includes the one before it:
 //
-//	make test       any user, with Go alone     the default of go test
-//	make test-all   root and other tools        HOLDFAST_TEST_ALL=1
-//	make test-long  hours                       HOLDFAST_LONG=1
+//	make test       needs only Go, as any user    the default of go test
+//	make test-all   needs root and other tools    HOLDFAST_TEST_ALL=1
+//	make test-long  takes hours                   HOLDFAST_LONG=1
 package testenv
 
 import (
@@ -13,24 +13,24 @@ import (
 )
 
 const (
-	// RunsIn starts the reason of every skip that CI expects. A make target follows.
+	// RunsIn is the prefix of every skip message that CI accepts. The name of a make target follows it.
 	RunsIn = "runs in make "
 
 	// MoreInAll is the key of the test attribute that asks make test-all to run a test again.
 	MoreInAll = "more-in-test-all"
 )
 
-// atStart is the environment before TestMain, which may hide these variables from the broker.
+// atStart saves the tier variables before TestMain runs, because TestMain may unset them to hide them from the broker.
 var atStart = map[string]string{"HOLDFAST_TEST_ALL": os.Getenv("HOLDFAST_TEST_ALL"), "HOLDFAST_LONG": os.Getenv("HOLDFAST_LONG")}
 
-// isSet reads the variable again, because the cache of go test sees only what a running test reads.
+// isSet also rereads the environment, because go test's cache tracks only the variables that a running test reads.
 func isSet(name string) bool { return os.Getenv(name) != "" || atStart[name] != "" }
 
 // Long reports whether the long tier is running.
 func Long() bool { return isSet("HOLDFAST_LONG") }
 
-// All reports whether the tier of make test-all, or the long one, is running. If not, it marks
-// the test, which make test-all then runs again.
+// All reports whether make test-all or make test-long is running. If not, it marks the test so that make test-all runs
+// it again.
 func All(t testing.TB) bool {
 	if Long() || isSet("HOLDFAST_TEST_ALL") {
 		return true
@@ -66,7 +66,7 @@ func RequireLong(t testing.TB) {
 	}
 }
 
-// LeaveTo skips a test that the given make target runs. Any other skip fails in CI.
+// LeaveTo skips a test and names the make target that runs it. CI treats any other kind of skip as a failure.
 func LeaveTo(t testing.TB, target string) {
 	t.Helper()
 	t.Skip(RunsIn + target)

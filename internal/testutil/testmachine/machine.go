@@ -31,11 +31,11 @@ type Machine struct {
 	cancel     context.CancelFunc
 	loops      sync.WaitGroup
 
-	mu sync.Mutex // orders the entries
+	mu sync.Mutex // serializes log entries
 }
 
-// Start starts a machine with the given services, or with the built-in ones if that is nil.
-// Each receive and each call of Commit takes commitTime.
+// Start starts a machine with the given services, or with the built-in services if services is nil. Each receive and
+// each call of Commit takes commitTime.
 func Start(services *raftfsm.Registry, commitTime time.Duration) (*Machine, error) {
 	m := &Machine{commitTime: commitTime, applied: make(chan struct{}, 1)}
 	m.Machine = services.NewMachine(wal.NewBodies(), func(events []sqs.Event) { m.LongPolls.Notify(events) }).WithoutRecovery()
@@ -62,10 +62,10 @@ func (m *Machine) Close() {
 	m.loops.Wait()
 }
 
-// Now is cluster time.
+// Now returns the cluster time.
 func Now() sqs.Time { return sqs.Time(Elapsed().Milliseconds()) }
 
-// Elapsed is the node's clock.
+// Elapsed returns the node's clock, which is the time since the Unix epoch.
 func Elapsed() time.Duration {
 	return time.Duration(time.Now().UnixNano()) //nolint:forbidigo // the clock of the bubble
 }
@@ -93,7 +93,7 @@ func (m *Machine) Execute(c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome,
 	return applied.Outcomes[0], nil
 }
 
-// tick applies the ticks that are due, such as those that expire messages.
+// tick applies a Tick command whenever timed work, such as message expiry, is due.
 func (m *Machine) tick(ctx context.Context) {
 	for ctxtime.Sleep(ctx, tickInterval) {
 		var due <-chan time.Time

@@ -1,4 +1,4 @@
-// Package targetfacts is what package trouble examines of the targets of rules and schedules.
+// Package targetfacts defines the data about rule and schedule targets from which package trouble derives findings.
 package targetfacts
 
 import (
@@ -6,28 +6,29 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Group has the targets of an event bus or schedule group.
+// Group holds the targets of one event bus or schedule group.
 type Group struct {
-	Topic      sns.TopicKey // the internal topic that delivers to them
+	Topic      sns.TopicKey // internal topic that delivers to the targets
 	Targets    []Target
-	Incomplete bool // there are more
+	Incomplete bool // the group has more targets than Targets lists
 }
 
 // Target is the target of a rule or schedule.
 type Target struct {
 	ID                 sns.SubscriptionID
-	SourceARN          string // of the rule or schedule
+	SourceARN          string // ARN of the rule or schedule
 	ARN, DeadLetterARN string
 
 	Idle           bool // the rule or schedule is disabled or completed
 	Gone           bool // the destination does not exist
 	Denied         bool // the queue's policy does not allow the rule
 	DeadLetterGone bool
-	// These are the effects of an explicit Deny. Denial is NotDenied if the queue must allow the rule.
+	// The effect of an explicit Deny on the destination and on the dead-letter queue. Denial stays NotDenied if the
+	// queue's policy must allow the rule, which Denied covers.
 	Denial, DeadLetterDenial target.Denial
 
-	Subscribed bool // it has a subscription, which a schedule does only while it needs one
+	Subscribed bool // the target has a subscription; a schedule has one only while needed
 	Paused     bool
-	Pending    int    // deliveries
+	Pending    int    // number of pending deliveries
 	Failures   uint32 // failed attempts since the last success
 }

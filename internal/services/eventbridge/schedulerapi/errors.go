@@ -19,7 +19,7 @@ var (
 	errThrottling = awsapi.Error{Code: "ThrottlingException", Status: http.StatusTooManyRequests}
 )
 
-// conditions has the errors of Scheduler's API model that replace common ones.
+// conditions overrides the errors that all services share with those of Scheduler's API model.
 var conditions = map[awsapi.Condition]awsapi.Error{
 	awsapi.Throttled:  errThrottling,
 	awsapi.OverRate:   errThrottling,
@@ -31,7 +31,7 @@ func validationError(format string, args ...any) error {
 	return errValidation.With(fmt.Sprintf(format, args...))
 }
 
-// stateErrors has the responses to the errors of the state machine. Any other is an internal error.
+// stateErrors maps the state machine's error codes to API errors. Any other code is an internal error.
 var stateErrors = map[string]*awsapi.Error{
 	scheduler.ScheduleNotFound: errNotFound.With("Schedule {schedule} does not exist."),
 	scheduler.GroupNotFound:    errNotFound.With("Schedule group {group} does not exist."),

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/targetapi"
 )
 
-// Maximum lengths of the API model, in characters.
+// Length limits from the API model, in characters.
 const (
 	maxName        = 64
 	maxClientToken = 64
@@ -28,11 +28,11 @@ var (
 	clientTokenPattern = awsshape.MustPattern(`[a-zA-Z0-9-_]+`)
 )
 
-// input is a request, with all that its stateless validation needs to know.
+// input holds a request's parameters and the context needed to validate them without reading cluster state.
 type input struct {
 	awsshape.Input
 	action  string
-	name    string // in the path
+	name    string // resource name or ARN from the URL path
 	scope   arns.Scope
 	account string
 }
@@ -41,9 +41,9 @@ func inputOf(r *awsapi.Request) input {
 	return input{awsshape.Read(r.In, errValidation), r.Action.Name, r.Format.(call).Name, r.Settings.ARNs(), r.Caller.Account}
 }
 
-// subject reads the schedule or group of a request for its action, its authorization, its errors
-// and its audit event, so that they cannot disagree. Name is empty for a group, and so is the group's
-// for a list of all groups. The error includes that of in.Err, so an action calls it last.
+// subject returns the schedule or group that a request names. The handler, authorization, error messages and audit log
+// all use it, so they cannot disagree. key.Name is empty for a group, and key.Group.Name is empty for a listing across
+// all groups. The error includes in.Err, so handlers call subject after reading all other parameters.
 func (in input) subject() (key scheduler.Key, err error) {
 	key.Group.Account = in.account
 	switch in.action {
@@ -59,7 +59,7 @@ func (in input) subject() (key scheduler.Key, err error) {
 	return key, cmp.Or(in.Err(), err)
 }
 
-// resourceID returns the ID of a subject.
+// resourceID returns the ID of the schedule that key names, or of its group if key.Name is empty.
 func resourceID(key scheduler.Key) fsm.ResourceID {
 	if key.Name == "" {
 		return key.Group.ResourceID()
@@ -101,7 +101,7 @@ func (in input) token(clientToken string, parameters ...any) scheduler.Token {
 	if clientToken == "" {
 		return 0
 	}
-	text, _ := json.Marshal([]any{in.action, clientToken, parameters}) // plain data cannot fail
+	text, _ := json.Marshal([]any{in.action, clientToken, parameters}) // marshaling plain data cannot fail
 	sum := sha256.Sum256(text)
 	return scheduler.Token(max(binary.BigEndian.Uint64(sum[:]), 1))
 }
@@ -111,7 +111,7 @@ const (
 	maxPageToken = 2048
 )
 
-// page reads NextToken and MaxResults. A token is valid only for the action that has returned it.
+// page reads NextToken and MaxResults. A token is valid only for the action that returned it.
 func (in input) page() (from string, limit int) {
 	if token := in.Text("NextToken", 1, maxPageToken); token != "" {
 		var ok bool

@@ -31,7 +31,7 @@ var routes = map[string]string{
 
 func claim(actions map[string]*awsapi.Action) func(*fasthttp.RequestHeader) (*awsapi.Action, awsapi.Format) {
 	return func(h *fasthttp.RequestHeader) (*awsapi.Action, awsapi.Format) {
-		// Every request on the port comes here, so the first test is cheap.
+		// This runs for every request on the API port, so start with a cheap prefix check.
 		if uri := h.RequestURI(); !bytes.HasPrefix(uri, []byte("/schedule")) && !bytes.HasPrefix(uri, []byte("/tags/")) {
 			return nil, nil
 		}
@@ -43,17 +43,17 @@ func claim(actions map[string]*awsapi.Action) func(*fasthttp.RequestHeader) (*aw
 	}
 }
 
-// call is the awsapi.Format of one request.
+// call is the awsapi.Format that decodes one Scheduler REST request.
 type call struct{ *awsapi.REST }
 
-// textParameters maps the query parameters that are strings to their members.
+// textParameters maps each string-valued query parameter to its member name in the API model.
 var textParameters = map[string]string{
 	"groupName": "GroupName", "ScheduleGroup": "GroupName", "clientToken": "ClientToken",
 	"NamePrefix": "NamePrefix", "NextToken": "NextToken", "State": "State",
 }
 
-// Read implements awsapi.Format. GET and DELETE have their members in the query instead of a body.
-// It turns those into a document, so that all members are validated and audited in one way.
+// Read implements awsapi.Format. GET and DELETE requests carry their parameters in the query string. Read converts
+// these to a JSON document, so that all requests are validated and audited the same way.
 func (c call) Read(r *awsapi.Request) (wire.Input, int, error) {
 	if in, size, err := c.REST.Read(r); err != nil || r.HTTP.IsPost() || r.HTTP.IsPut() {
 		return in, size, err
@@ -73,7 +73,7 @@ func (c call) Read(r *awsapi.Request) (wire.Input, int, error) {
 			members[parameter] = n
 		}
 	}
-	text, _ := json.Marshal(members) // strings and integers cannot fail
+	text, _ := json.Marshal(members) // marshaling strings and integers cannot fail
 	var document awsjson.Document
 	in, err := document.Parse(text)
 	return in, len(text) + document.Size(), err

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// putSchedule is CreateSchedule and UpdateSchedule.
+// putSchedule handles both CreateSchedule and UpdateSchedule.
 func putSchedule(r *awsapi.Request) error {
 	in := inputOf(r)
 	d, err := in.definition()
@@ -25,7 +25,7 @@ func putSchedule(r *awsapi.Request) error {
 	if c.First, err = d.plan(c.PlannedAt); err != nil {
 		return err
 	}
-	if d.enabled { // a schedule can be disabled whatever has become of its target
+	if d.enabled { // disabling must work even if the target is no longer valid
 		if err := targetapi.Check(r, d.config.Target); err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func getSchedule(r *awsapi.Request) error {
 	return nil
 }
 
-// readSchedule reads a schedule and pins its body in one view, so an update cannot come between them.
+// readSchedule reads a schedule and pins its stored details in one view, so that no update can come in between.
 func readSchedule(r *awsapi.Request, key scheduler.Key) (s scheduler.Schedule, d scheduler.Details, err error) {
 	var groupExists, exists, hasBody bool
 	var fetch raftfsm.Fetch
@@ -160,7 +160,7 @@ func writeSummary(r *awsapi.Request, key scheduler.Key, isEnabled bool, created,
 	writeTime(out, "LastModificationDate", modified)
 }
 
-// writeTime omits the time 0.
+// writeTime writes a timestamp member, unless t is 0.
 func writeTime(out awsshape.Output, name string, t clustertime.Time) {
 	if t != 0 {
 		out.Time(name, time.UnixMilli(int64(t)))

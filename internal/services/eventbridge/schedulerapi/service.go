@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/scheduler"
 )
 
-// Service returns the API.
+// Service returns the EventBridge Scheduler API.
 func Service() *awsapi.Service {
 	actions := awsapi.Actions(scheduler.Name, []awsapi.Action{
 		{Name: "CreateSchedule", Rule: mayPutSchedule, Run: putSchedule, Output: true},

@@ -1,3 +1,3 @@
-// Package targetadmin has what the admin parts of event buses and schedules share: the condition of a
-// target, paginated responses, and scans that release the state machine's lock as they go.
+// Package targetadmin holds the code shared by the admin APIs of event buses and schedules: target health, paginated
+// responses, and scans that periodically release the state machine's lock.
 package targetadmin

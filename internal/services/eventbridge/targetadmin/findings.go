@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	// maxExamined is about how many rules, and how many schedules, one examination reads.
+	// maxExamined is the approximate limit on rules, and separately on schedules, that one health check reads.
 	maxExamined = 10_000
-	// overdueAfter is far beyond the usual delay, and allows for an election.
+	// overdueAfter is how late a firing must be to count as overdue. It far exceeds normal delays and an election.
 	overdueAfter = time.Minute
 )
 
-// Share returns how many items to examine of each bus or group. What the small ones leave
-// is shared by the others.
+// Share returns how many items to examine per event bus or schedule group, so that the total stays within maxExamined.
+// Budget that small groups do not use goes to the larger ones.
 func Share[G any](groups []G, size func(G) int) int {
 	for share := maxExamined; ; share = share * 3 / 4 {
 		total := 0
@@ -34,7 +34,7 @@ func Share[G any](groups []G, size func(G) int) int {
 // IsOverdue reports whether a schedule or scheduled rule should have fired by now.
 func IsOverdue(due, now sqs.Time) bool { return due <= now.Add(-overdueAfter) }
 
-// Overdue returns the finding of an overdue schedule or scheduled rule, which has those target ARNs.
+// Overdue returns the finding for an overdue schedule or scheduled rule. targets are the ARNs of its targets.
 func Overdue(n Viewer, subject trouble.Subject, due sqs.Time, targets ...string) trouble.Problem {
 	var cause string
 	n.View(func(v raftfsm.View) { cause = reachedQuota(v, subject.Account, targets) })
@@ -52,7 +52,7 @@ func Overdue(n Viewer, subject trouble.Subject, due sqs.Time, targets ...string)
 	}
 }
 
-// reachedQuota names a target queue that is at its storage quota, or else the account if that is.
+// reachedQuota returns a phrase naming the target queue, or else the account, that is at its storage quota, or "".
 func reachedQuota(v raftfsm.View, account string, targets []string) string {
 	a := v.Identities().Account(account)
 	if a == nil {

@@ -6,16 +6,16 @@ import (
 	"strconv"
 )
 
-// The sizes of a page.
+// The default and maximum number of items per page.
 const (
 	defaultPageSize = 100
 	MaxPageSize     = 1000
 )
 
-// Page is a part of a list.
+// Page is one page of a paginated response.
 type Page[T any] struct {
 	Items []T    `json:"items"`
-	Next  string `json:"next,omitempty"` // the ?after= of the next page
+	Next  string `json:"next,omitempty"` // value of ?after= that requests the next page
 }
 
 // Pager fills a page with the items after a cursor.
@@ -26,7 +26,7 @@ type Pager[T any] struct {
 	last  string
 }
 
-// NewPager reads ?after= and ?limit=.
+// NewPager returns a Pager for the request's ?after= and ?limit= parameters.
 func NewPager[T any](r *http.Request) (*Pager[T], error) {
 	p := &Pager[T]{Page: Page[T]{Items: []T{}}, After: r.FormValue("after"), limit: defaultPageSize}
 	if text := r.FormValue("limit"); text != "" {
@@ -38,7 +38,7 @@ func NewPager[T any](r *http.Request) (*Pager[T], error) {
 	return p, nil
 }
 
-// Add appends an item, unless the page is full. It reports whether it did.
+// Add appends an item unless the page is full, and reports whether the item was added.
 func (p *Pager[T]) Add(cursor string, item T) bool {
 	if len(p.Items) == p.limit {
 		p.End()
@@ -48,5 +48,5 @@ func (p *Pager[T]) Add(cursor string, item T) bool {
 	return true
 }
 
-// End ends a page that is not empty, although more items follow.
+// End closes a non-empty page and sets its Next cursor, to signal that more items follow.
 func (p *Pager[T]) End() { p.Next = p.last }

@@ -9,12 +9,12 @@ import (
 // Viewer reads the replicated state. It is a node or its state machine.
 type Viewer interface{ View(func(raftfsm.View)) }
 
-// scanStep is the most items that Scan reads under the lock at a time. Its steps grow to that size,
-// because an examination takes only a few items of each of many lists.
+// scanStep is the maximum number of items that Scan reads per lock acquisition. Scan starts with one item and doubles
+// up to this size, because a health check reads only a few items from each of many lists.
 const scanStep = 100
 
-// Scan yields the items of a sorted list, from first on, while commands continue to be applied. list
-// must yield those at or after an item. read runs under the lock, and the loop's body outside it.
+// Scan iterates over a sorted list from first, releasing the lock between steps so that commands can be applied. list
+// must yield the items at or after its argument. read runs under the lock; the caller's loop body does not.
 func Scan[T, R any](n Viewer, first T, list func(raftfsm.View, T) iter.Seq[T], read func(raftfsm.View, T) R) iter.Seq[R] {
 	return func(yield func(R) bool) {
 		var step []R
@@ -38,10 +38,10 @@ func Scan[T, R any](n Viewer, first T, list func(raftfsm.View, T) iter.Seq[T], r
 	}
 }
 
-// Keep is the read function of a Scan that needs only the items.
+// Keep returns item unchanged. Pass it as Scan's read function when only the items are needed.
 func Keep[T any](_ raftfsm.View, item T) T { return item }
 
-// While yields the items before the first one that fails a test.
+// While yields items until test first returns false.
 func While[T any](items iter.Seq[T], test func(T) bool) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		for item := range items {

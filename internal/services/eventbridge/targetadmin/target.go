@@ -19,7 +19,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// Inspector finds the condition of targets. It is for one request, and not safe for concurrent use.
+// Inspector determines the health of targets. It serves one request and is not safe for concurrent use.
 type Inspector struct {
 	Scope     arns.Scope
 	now       sqs.Time
@@ -29,18 +29,18 @@ type Inspector struct {
 
 // NewInspector returns an Inspector that uses the given settings and time throughout.
 func NewInspector(settings raftfsm.Settings, now sqs.Time) *Inspector {
-	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // validated when it was set
+	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // the setting was validated when it was stored
 	return &Inspector{settings.ARNs(), now, functions, policy.NewCache()}
 }
 
-// Condition is what is known of a target.
+// Condition describes the health and delivery state of a target.
 type Condition struct {
 	targetfacts.Target
 	subscriptionARN string
 	lastFailure     sns.Failure
 }
 
-// Inspect reads the condition of a target of an internal topic.
+// Inspect returns the condition of target t. topic is the internal topic that delivers to t.
 func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target) Condition {
 	id := sns.SubscriptionID(t.ID)
 	d, subscribed := v.Topics().Deliveries(in.now, sns.SubscriptionKey{Topic: topic, ID: id})
@@ -86,30 +86,30 @@ func (in *Inspector) exists(v raftfsm.View, arn string) (exists bool) {
 	return exists && to.Region == in.Scope.Region
 }
 
-// Target is the target of a rule or schedule in a response.
+// Target describes the target of a rule or schedule in an admin API response.
 type Target struct {
-	// Subscription is the ID that the routes of subscriptions take. A schedule has one only while it
-	// has pending deliveries, a pause or dead letters.
+	// Subscription identifies the target in the admin API's subscription routes. A schedule has a subscription only
+	// while it has pending deliveries or dead letters, or is paused.
 	Subscription  string `json:"subscription,omitempty"`
 	ARN           string `json:"arn"`
 	DeadLetterARN string `json:"dead_letter_arn,omitempty"`
 	Problem       string `json:"problem,omitempty"` // why every delivery fails
 
 	Paused      bool     `json:"paused"`
-	Pending     int      `json:"pending"` // deliveries
+	Pending     int      `json:"pending"` // number of pending deliveries
 	LastFailure *Failure `json:"last_failure,omitempty"`
 }
 
-// CallsFormerFunction reports whether the pending deliveries are for the function that was the target
-// before an update.
+// CallsFormerFunction reports whether deliveries are still pending for a function that an update has since replaced as
+// the target.
 func (t Target) CallsFormerFunction() bool {
 	return t.Pending > 0 && target.ParseDestination(t.ARN).Kind != target.Function
 }
 
-// Failure is a failed call of a function.
+// Failure describes a failed function invocation.
 type Failure struct {
 	AtMS   int64  `json:"at_ms"`
-	Status uint16 `json:"status"` // of HTTP; 0: there was no response
+	Status uint16 `json:"status"` // HTTP status, or 0 if there was no response
 	Detail string `json:"detail"`
 }
 
@@ -120,7 +120,7 @@ func (f *Failure) String() string {
 	return strings.TrimSpace(strconv.Itoa(int(f.Status)) + " " + f.Detail)
 }
 
-// Describe returns the target for a caller who may read its rule or schedule.
+// Describe converts c to an API response. The caller of r must be allowed to read the target's rule or schedule.
 func (c *Condition) Describe(port adminapi.Port, r *http.Request) Target {
 	t := Target{Subscription: c.subscriptionARN, ARN: c.ARN, DeadLetterARN: c.DeadLetterARN, Paused: c.Paused, Pending: c.Pending}
 	switch {
@@ -140,7 +140,7 @@ func (c *Condition) Describe(port adminapi.Port, r *http.Request) Target {
 	return t
 }
 
-// MayRead reports whether the caller may see more of a resource than its name.
+// MayRead reports whether the caller may read a resource's details, and not just its name.
 func MayRead(port adminapi.Port, r *http.Request, resource trouble.Subject) bool {
 	return port.Allows(r, adminapi.Readers(adminapi.Fixed(resource)))
 }

@@ -11,10 +11,10 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Event has the condition keys of events:PutEvents.
+// Event supplies the policy condition keys of events:PutEvents.
 type Event struct {
 	Source, DetailType string
-	Forwarded          bool // by a rule of another bus
+	Forwarded          bool // the event was forwarded by a rule on another bus
 }
 
 // Values implements policy.Facts.
@@ -34,9 +34,9 @@ func (e *Event) Values(key string) []string {
 	return []string{value}
 }
 
-// Authorize requires of the caller what AWS requires of the target's role: the right to deliver to
-// the destination and to the dead-letter queue. The target must have been parsed. The event is what
-// the destination gets if it is a bus.
+// Authorize checks that the caller has the permissions that AWS requires of the target's role: delivering to the
+// destination and to the dead-letter queue. t must come from Parse. If the destination is an event bus, event describes
+// what the bus will receive.
 func Authorize(r *awsapi.Request, t target.Spec, event Event) error {
 	if err := mayDeliver(r, t.ARN, &event); err != nil || t.DeadLetterARN == "" {
 		return err
@@ -58,7 +58,7 @@ func mayDeliver(r *awsapi.Request, arn string, event *Event) error {
 	if r.Caller.Account != r.Settings.Account { // functions have no policies
 		return awsapi.AccessDenied.With("While access is enforced, only the cluster's own account can have a function as a target.")
 	}
-	// A policy that denies the function must match however the request spells the partition.
+	// Normalize the ARN, so that a Deny on the function matches whichever partition the request used.
 	function := policy.Resource{ARN: r.Settings.Partition.Normalize(arn), Account: r.Caller.Account}
 	if err := r.Authorize("lambda:InvokeFunction", &function, nil); err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Check rejects a parsed target to which every delivery would fail because of how the cluster is
-// configured now. As in AWS, a queue, topic or bus need not exist yet.
+// Check rejects a parsed target if the cluster's current configuration would make every delivery to it fail. As in AWS,
+// a queue, topic or bus need not exist yet.
 func Check(r *awsapi.Request, t target.Spec) error {
 	switch d := target.ParseDestination(t.ARN); {
 	case d.Kind == target.Function:
@@ -27,7 +27,7 @@ func queueKey(d target.Destination) sqs.QueueKey {
 }
 
 func checkFunction(r *awsapi.Request, arn, name string) error {
-	if err := r.State.Sync(r.Context()); err != nil { // no precondition covers the settings
+	if err := r.State.Sync(r.Context()); err != nil { // the command's preconditions do not detect stale settings
 		return err
 	}
 	functions, err := delivery.Rules(r.State.Settings().Delivery).ParseFunctions()

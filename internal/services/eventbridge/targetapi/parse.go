@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Spec is a target as a request gives it. An absent member is empty or nil.
+// Spec is a target as specified in a request. An absent member is empty or nil.
 type Spec struct {
 	ARN, DeadLetterARN, GroupID string
 	MaxRetries, MaxAgeSeconds   *int
@@ -41,8 +41,8 @@ func Unsupported(name, hint string) error {
 	return invalid("%s", strings.TrimSpace(name+" is not supported by Holdfast. "+hint))
 }
 
-// Parse makes the checks that need no cluster, for a rule or schedule of an account, and fills in
-// the default retry policy. The error is an *awsapi.Error.
+// Parse validates a target of a rule or schedule in account, without reading cluster state, and fills in the default
+// retry policy. The error is an *awsapi.Error.
 func Parse(s Spec, scope arns.Scope, account string) (target.Spec, error) {
 	d, err := parseDestination(s.ARN, scope, account)
 	retries, retriesErr := limit("MaximumRetryAttempts", s.MaxRetries, 0, target.MaxRetries)
@@ -116,7 +116,7 @@ func checkDeadLetterQueue(arn string, scope arns.Scope, account string) error {
 	return nil
 }
 
-// limit returns a member of the retry policy, whose default is its maximum.
+// limit range-checks a RetryPolicy member and returns its value. An absent member defaults to high.
 func limit(member string, given *int, low, high int) (int, error) {
 	switch {
 	case given == nil:

@@ -1,10 +1,10 @@
-// Package timer is the pure interface between a service that owns timers, such as schedules or
-// scheduled rules, and the leader worker that fires them (package timerworker).
+// Package timer is the deterministic interface between a service that owns timers, such as schedules or scheduled
+// rules, and the leader worker that fires them (package timerworker).
 //
-// A state machine cannot evaluate a calendar, because time zone data differs between nodes. So the
-// worker proposes each firing with its payload and the next due time, and the owner delivers and
-// advances in one entry. It ignores a firing whose revision or due time is no longer the timer's,
-// which makes a firing idempotent.
+// A state machine cannot evaluate calendar expressions, because time zone data differs between nodes. The worker
+// therefore proposes each firing with its payload and next due time, and the owner delivers the payload and advances
+// the timer in one log entry. The owner ignores a firing whose revision or due time no longer matches the timer, which
+// makes firings idempotent.
 package timer
 
 import (
@@ -19,58 +19,58 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Owner is an fsm.State that has timers. Its methods must change nothing.
+// Owner is an fsm.State that has timers. Its methods must not modify the state.
 //
-// Each timer has a wake time, which is its due time unless it was postponed to a RetryTime.
+// Each timer has a wake time: its due time, or the result of RetryTime if the timer was postponed.
 type Owner interface {
 	// NextTimer returns the earliest wake time, or clustertime.Never.
 	NextTimer() clustertime.Time
 	// DueTimers yields the timers whose wake time is not after now, in the order in which to fire them.
 	DueTimers(now clustertime.Time) iter.Seq[Timer]
-	// FireCommand returns the command that applies a batch. It is called without the state's lock.
-	// The command must change the wake time of each timer whose firing is current. To bound its work,
-	// it may ignore the end of the batch, which is then proposed again.
+	// FireCommand returns the command that applies a batch, and is called without the state's lock. The command must
+	// change the wake time of every timer whose firing is not stale. To bound its work, the command may skip the tail
+	// of the batch, which the worker then proposes again.
 	FireCommand(Batch) any
 }
 
-// Timer is an enabled timer.
+// Timer describes an enabled schedule or scheduled rule to the worker.
 type Timer struct {
 	ID       fsm.ResourceID
-	Revision uint64 // changes with the definition, and is not reused if the timer is created again
-	// Due is a lower bound: the next occurrence is the first at or after it. So a state machine can
-	// start a timer by setting it to the current time.
+	Revision uint64 // changes with the definition; never reused, even if the timer is recreated
+	// Due is a lower bound: the next occurrence is the first one at or after Due. A state machine can therefore start a
+	// timer by setting Due to the current time.
 	Due clustertime.Time
-	// Earliest, unless it is 0, replaces that bound for cron(). Due may have been computed with other
-	// zone data than the leader's, by which an occurrence from Earliest on has not fired yet.
+	// Earliest, if not 0, replaces Due as the lower bound for cron() expressions. Due may have been computed with
+	// different time zone data, so the leader may find an unfired occurrence between Earliest and Due.
 	Earliest clustertime.Time
 
-	Stored bool // whether Define needs the stored body with the number Body
+	Stored bool // whether Define needs the stored body that Body identifies
 	Body   uint64
 	// Define returns the definition. It is called without the state's lock.
 	Define func(stored []byte) (Definition, error)
-	// Delivery returns the command that would deliver a payload, so that the worker can check for
-	// capacity first. It is called without the state's lock.
+	// Delivery returns the command that would deliver a payload, so that the worker can check the destinations'
+	// capacity before proposing. It is called without the state's lock.
 	Delivery func(scope arns.Scope, now clustertime.Time, payload []byte) sns.DeliverToTargets
 }
 
-// Definition says when a timer fires, and with what payload.
+// Definition specifies when a timer fires, and with what payload.
 type Definition struct {
-	Rule             bool   // a scheduled rule, not a schedule
-	ARN              string // of the rule or schedule
+	Rule             bool   // true for a scheduled rule, false for a schedule
+	ARN              string // ARN of the rule or schedule
 	Expression, Zone string
-	Start, End       clustertime.Time // 0 if there is none
+	Start, End       clustertime.Time // start and end dates; 0 if unset
 	Input            string           // if empty, the payload is a Scheduled Event
 	// If Source is set, the payload is an event for a bus, with Input as its detail.
 	DetailType, Source string
 }
 
-// Action is what a Firing does. Its values are stored.
+// Action is what a Firing does to its timer. The numeric values are persisted.
 type Action uint8
 
-// The actions. The last three postpone the timer to its RetryTime.
+// The actions of a Firing. Unreadable, Invalid and Throttled postpone the timer until RetryTime.
 const (
 	Deliver    Action = iota // deliver the payload, and advance to Next
-	Reschedule               // advance to Next; there is no occurrence at Due
+	Reschedule               // advance to Next without delivering, because nothing occurs at Due
 	Unreadable               // the leader cannot read the definition
 	Invalid                  // the leader cannot evaluate the definition, for example its time zone
 	Throttled                // a destination is full, so the payload is not written to the log
@@ -79,23 +79,23 @@ const (
 // ThrottledVersion is the state version that introduces the action Throttled.
 const ThrottledVersion = 6
 
-// Firing is the worker's decision about a timer whose wake time has come.
+// Firing is the worker's decision about what to do with a timer that has reached its wake time.
 type Firing struct {
 	ID       fsm.ResourceID
 	Revision uint64
 	Due      clustertime.Time
 	Action   Action
 	Next     clustertime.Time // the new due time, or clustertime.Never if no occurrence is left
-	Missed   uint64           // later occurrences that were also due, and are not delivered
+	Missed   uint64           // number of later occurrences that were also due and are skipped
 }
 
-// Batch is the content of a command that fires timers. One body travels with each Deliver.
+// Batch is the content of a command that fires timers. The command carries one body for each Deliver firing.
 type Batch struct{ Firings []Firing }
 
 // MaxBatch is the largest number of firings in a Batch.
 const MaxBatch = 256
 
-// Bodies returns the number of bodies that travel with the batch.
+// Bodies returns the number of payload bodies that the batch's command carries.
 func (b Batch) Bodies() (n int) {
 	for _, f := range b.Firings {
 		if f.Action == Deliver {
@@ -105,7 +105,7 @@ func (b Batch) Bodies() (n int) {
 	return n
 }
 
-// Since returns the state version that the batch needs, or 0 if any will do.
+// Since returns the minimum state version that can apply the batch, or 0 if every version can.
 func (b Batch) Since() uint32 {
 	for _, f := range b.Firings {
 		if f.Action == Throttled {
@@ -131,7 +131,7 @@ func (b Batch) All(bodies [][]byte) iter.Seq2[Firing, []byte] {
 	}
 }
 
-// BatchFields is the codec of a Batch.
+// BatchFields encodes or decodes a Batch.
 func BatchFields(f *fields.Walk, b Batch) Batch {
 	return Batch{fields.List(f, b.Firings, MaxBatch, firingFields)}
 }

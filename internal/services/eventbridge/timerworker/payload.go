@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// The reasons why a definition has no valid payload.
+// Errors for a definition that cannot produce a valid payload.
 var (
 	ErrPayloadTooLarge = errors.New("the payload exceeds 1 MiB after its variables are replaced")
 	ErrDetail          = errors.New("the input for an event bus is not a JSON object")
@@ -31,7 +31,7 @@ func newPayload(d timer.Definition, scheduled clustertime.Time) (payload []byte,
 			"<aws.scheduler.schedule-arn>", d.ARN,
 			"<aws.scheduler.scheduled-time>", toTime(scheduled).Format(time.RFC3339),
 			"<aws.scheduler.execution-id>", hex.EncodeToString(id[8:]),
-			"<aws.scheduler.attempt-number>", "1", // a retry sends the same payload
+			"<aws.scheduler.attempt-number>", "1", // always 1, because retries resend the same payload
 		).Replace(input)
 	}
 	switch {

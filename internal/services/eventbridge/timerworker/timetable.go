@@ -9,24 +9,24 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// Plan checks that a definition can be fired, and returns its first due time, which is positive.
-// That is clustertime.Never if it has no occurrence. An error wraps calendar.ErrExpression,
-// calendar.ErrZone, ErrPayloadTooLarge or ErrDetail.
+// Plan checks that a definition can be fired and returns its first due time, which is always positive, or
+// clustertime.Never if there is no occurrence. An error wraps calendar.ErrExpression, calendar.ErrZone,
+// ErrPayloadTooLarge or ErrDetail.
 func Plan(d timer.Definition, now clustertime.Time) (clustertime.Time, error) {
 	times, err := newTimetable(d)
 	if err != nil {
 		return 0, err
 	}
-	if _, err := newPayload(d, now); err != nil { // the payloads of all occurrences have the same size and structure
+	if _, err := newPayload(d, now); err != nil { // one check suffices: all occurrences have payloads of the same size and shape
 		return 0, err
 	}
 	return max(times.first(now), 1), nil
 }
 
-// timetable is the occurrences of an expression from a start date to an end date, inclusive.
+// timetable computes the occurrences of a schedule expression between a start and an end date, inclusive.
 type timetable struct {
 	expression calendar.Schedule
-	start, end clustertime.Time // 0 and Never if there are none
+	start, end clustertime.Time // 0 and Never, respectively, if unset
 }
 
 func newTimetable(d timer.Definition) (timetable, error) {
@@ -41,8 +41,8 @@ func newTimetable(d timer.Definition) (timetable, error) {
 	return timetable{expression, d.Start, cmp.Or(d.End, clustertime.Never)}, err
 }
 
-// first returns the first occurrence at or after from, or that of at() whenever it is. A rate runs
-// from the start date if there is one, and otherwise from that time.
+// first returns the first occurrence at or after from. For at(), it returns the single occurrence even if that is
+// earlier. A rate() counts from the start date if there is one, and otherwise from the argument.
 func (t timetable) first(from clustertime.Time) clustertime.Time {
 	if t.start != 0 && t.start < from {
 		return t.bounded(t.expression.After(toTime(t.start), toTime(from-1)))
@@ -50,8 +50,8 @@ func (t timetable) first(from clustertime.Time) clustertime.Time {
 	return t.bounded(t.expression.Next(toTime(max(from, t.start))))
 }
 
-// pending returns the first occurrence that a timer has not fired. It is before the due time if the
-// expression is at(), or if zone data has changed.
+// pending returns the first occurrence that a timer has not fired yet. The result can precede the timer's due time if
+// the expression is at(), or if time zone data has changed.
 func (t timetable) pending(of timer.Timer) clustertime.Time {
 	if t.expression.Cron() && of.Earliest != 0 {
 		return t.first(of.Earliest)
@@ -59,12 +59,12 @@ func (t timetable) pending(of timer.Timer) clustertime.Time {
 	return t.first(of.Due)
 }
 
-// advance returns the first occurrence after now, and how many lie between it and a due occurrence.
+// advance returns the first occurrence after now, and the number of occurrences missed between due and now.
 func (t timetable) advance(due, now clustertime.Time) (next clustertime.Time, missed uint64) {
 	return t.bounded(t.expression.After(toTime(due), toTime(now))), t.expression.Count(toTime(due), toTime(min(now, t.end)))
 }
 
-// bounded converts a result of the expression. It returns Never for one after the end date.
+// bounded converts an occurrence to cluster time. It returns Never if there is none or it is after the end date.
 func (t timetable) bounded(occurrence time.Time, exists bool) clustertime.Time {
 	if at := clustertime.Time(occurrence.UnixMilli()); exists && at <= t.end {
 		return at

@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	// batchBytes is the size of payloads, proposed or only checked, at which a batch ends.
+	// batchBytes ends a batch once its payloads total this size, including those only checked for capacity.
 	batchBytes = 256 << 10
 
 	// The delay after a failed proposal doubles from minBackoff to maxBackoff.
 	minBackoff = 100 * time.Millisecond
 	maxBackoff = 5 * time.Second
 
-	// maxSleep is how often a waiting worker reads the clock, because cluster time can step forward.
+	// maxSleep is the longest the worker sleeps before rereading the clock, because cluster time can jump forward.
 	maxSleep = 10 * time.Second
 
 	// warnInterval is the shortest time between two warnings about timers that cannot fire.
@@ -33,8 +33,8 @@ const (
 
 var errNoProgress = errors.New("the timer is still due after it was fired")
 
-// For returns the worker of a service whose state is a timer.Owner. It is the receiver of the
-// service's raftfsm.Machine.Changed.
+// For returns the worker factory for a service whose state is a timer.Owner. The worker consumes the service's
+// raftfsm.Machine.Changed channel.
 func For(service string) worker.Factory {
 	return func(node worker.Node) worker.Worker { return &timerWorker{node: node, service: service} }
 }
@@ -42,10 +42,10 @@ func For(service string) worker.Factory {
 type timerWorker struct {
 	node        worker.Node
 	service     string
-	nextWarning time.Duration // by node.Elapsed
+	nextWarning time.Duration // earliest node.Elapsed time at which to log another warning
 }
 
-// dueTimer is a timer, and the means to read its stored definition without the state's lock.
+// dueTimer is a due timer with a function that fetches its stored definition without the state's lock.
 type dueTimer struct {
 	timer.Timer
 	fetch raftfsm.Fetch // nil if this node lacks the body
@@ -65,7 +65,7 @@ func (w *timerWorker) Serve(ctx context.Context) {
 	}
 }
 
-// awaitDue waits until the wake time of a timer has come. It returns false if ctx is done first.
+// awaitDue blocks until some timer reaches its wake time. It returns false if ctx is done first.
 func (w *timerWorker) awaitDue(ctx context.Context) bool {
 	changed := w.node.Machine.Changed(w.service)
 	for next := w.nextTimer(); ctx.Err() == nil; {
@@ -90,7 +90,7 @@ func (w *timerWorker) nextTimer() (next clustertime.Time) {
 	return next
 }
 
-// fireBatch fires the first of the timers that are due.
+// fireBatch proposes one batch of firings, for the timers that are first in firing order.
 func (w *timerWorker) fireBatch(ctx context.Context) error {
 	now := w.node.Now()
 	owner, due := w.readDue(now, timer.MaxBatch)
@@ -104,7 +104,7 @@ func (w *timerWorker) fireBatch(ctx context.Context) error {
 	}
 	fired := due[0]
 	if _, left := w.readDue(now, 1); len(left) > 0 && left[0].ID == fired.ID && left[0].Revision == fired.Revision && left[0].Due == fired.Due {
-		return errNoProgress // a bug in the owner must not fill the log
+		return errNoProgress // back off, so that a bug in the timer.Owner cannot flood the Raft log
 	}
 	return nil
 }
@@ -150,14 +150,14 @@ func (w *timerWorker) prepare(due []dueTimer, now clustertime.Time) (batch timer
 	return batch, payloads
 }
 
-// lacksCapacity reports whether proposing a payload would only postpone its timer, and how many bytes
-// the timer's targets would get.
+// lacksCapacity reports whether a destination is full, in which case proposing the payload would only postpone the
+// timer. It also returns the total bytes that the timer's targets would receive.
 func (w *timerWorker) lacksCapacity(t dueTimer, payload []byte, now clustertime.Time) (full bool, size int) {
 	settings := w.node.Machine.Settings()
 	if settings.Version < timer.ThrottledVersion {
 		return false, 0
 	}
-	defer func() { _ = recover() }() // the payload is then proposed, and apply isolates the same panic
+	defer func() { _ = recover() }() // after a panic, propose anyway: apply hits the same panic and contains it
 	delivery := t.Delivery(settings.ARNs(), now, payload)
 	for _, e := range delivery.Entries {
 		size += len(e.Body)
@@ -166,7 +166,7 @@ func (w *timerWorker) lacksCapacity(t dueTimer, payload []byte, now clustertime.
 	return full, size
 }
 
-// fire decides what the timer does at now. With an error, the firing postpones it.
+// fire returns the timer's firing and payload at now. On error, the returned firing postpones the timer.
 func (t dueTimer) fire(now clustertime.Time) (_ timer.Firing, payload []byte, _ error) {
 	f := timer.Firing{ID: t.ID, Revision: t.Revision, Due: t.Due}
 	d, err := t.definition()
@@ -179,7 +179,8 @@ func (t dueTimer) fire(now clustertime.Time) (_ timer.Firing, payload []byte, _ 
 		f.Action = timer.Invalid
 		return f, nil, err
 	}
-	// The owner prevents an early firing by checking the due time, so make that exact first.
+	// Due is only a lower bound, but the owner checks it to prevent early firings. If the real occurrence is later,
+	// correct Due first.
 	scheduled := times.pending(t.Timer)
 	if scheduled > t.Due {
 		f.Action, f.Next = timer.Reschedule, scheduled

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// IAM returns IAM for the list of services. Its actions ask for their permissions themselves.
+// IAM returns the IAM API. Each action checks its own permissions instead of relying on an awsapi.Rule.
 func IAM() *awsapi.Service {
 	var actions []awsapi.Action
 	for _, a := range iamapi.Actions {
@@ -36,7 +36,7 @@ var (
 )
 
 func runIAM(r *request, a iamapi.Action) error {
-	if err := awsapi.OnNothing(r, "iam:"+a.Name); err != nil { // a signature is required while access is open, too
+	if err := awsapi.OnNothing(r, "iam:"+a.Name); err != nil { // IAM requires a signature even while access is open
 		return err
 	}
 	broker := r.State
@@ -57,10 +57,10 @@ func runIAM(r *request, a iamapi.Action) error {
 	return iamError(a.Run(call))
 }
 
-// iamError gives the errors of an action the wording of IAM.
+// iamError translates internal errors into IAM API errors.
 func iamError(err error) error {
 	if _, ok := errors.AsType[*keyring.MissingError](err); ok {
-		return errCannotSeal // readiness has the details
+		return errCannotSeal // the node's readiness check reports the details
 	}
 	if errors.Is(err, raftfsm.ErrNotInForce) {
 		return errNoIdentitiesYet
@@ -82,7 +82,7 @@ func errorMessage(_ *request, err awsapi.ServiceError) (string, bool) {
 	return "", false
 }
 
-// iamGateway is the iamapi.Gateway of a request.
+// iamGateway implements iamapi.Gateway for one request.
 type iamGateway struct{ r *request }
 
 func (g iamGateway) Authorize(p iamapi.Permission) error {

@@ -1,4 +1,6 @@
-// Package identityapi serves IAM and STS, in the Query protocol. The actions of IAM are in httpapi/iamapi.
+// Package identityapi serves IAM and STS over the Query protocol. The IAM actions are implemented in httpapi/iamapi.
+//
+// The package has no test files. The tests of httpapi cover it, and jepsen/conformance covers GetCallerIdentity.
 package identityapi
 
 import (
@@ -13,13 +15,13 @@ func newService(name, version, namespace string, actions []awsapi.Action) *awsap
 	return &awsapi.Service{
 		Name: name, Actions: awsapi.Actions(name, actions), Version: version, Namespace: namespace, MatchQuery: matchQuery,
 		Global: true, NetworkOnly: true,
-		RateExempt:     true, // so that a key that uses up the rate can be revoked
+		RateExempt:     true, // so that a key that exhausts the rate limit can still be revoked
 		AuditResources: auditCollections,
 	}
 }
 
-// matchQuery goes by the action. Only an action that no service has goes by the version, or
-// without one by the credential scope.
+// matchQuery ranks how well a Query request matches this service. The Action decides. If no service has that action,
+// the Version decides, or the credential scope if the request has no Version.
 func matchQuery(r *request, m awsapi.Match) awsapi.Match {
 	switch version, _ := r.In.Bytes("Version"); {
 	case m&awsapi.ByAction != 0:

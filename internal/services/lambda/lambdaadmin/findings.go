@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// unreachableTimeout lets a function restart without a finding.
+// unreachableTimeout is how long a function may be unreachable before that is reported. It allows for a restart.
 const unreachableTimeout = time.Minute
 
 var mappingLimit = adminapi.SharedLimit{
@@ -26,7 +26,7 @@ func (s *service) addProblems(facts *trouble.Facts) {
 	enabled := slices.DeleteFunc(s.mappings(), func(m lambda.Mapping) bool { return !m.Enabled || m.Status == lambda.Deleting })
 	var allowed []lambda.Mapping
 	for _, m := range enabled {
-		switch lambdaworker.Denial(s.node, &m, facts.Now) { // also if the queue is empty, unlike the poller
+		switch lambdaworker.Denial(s.node, &m, facts.Now) { // unlike the poller, this also detects a Deny on an empty queue
 		case target.Denied:
 			facts.Problems = append(facts.Problems, denied(m))
 			continue
@@ -38,7 +38,7 @@ func (s *service) addProblems(facts *trouble.Facts) {
 	facts.Problems = append(facts.Problems, s.problems(allowed, facts.Now)...)
 }
 
-// deniedCaller names who a queue's policy is evaluated for.
+// deniedCaller describes, for a finding's text, the principal for which the queue's policy is evaluated.
 func deniedCaller(m lambda.Mapping) string {
 	if m.Writer.ARN == "" {
 		return "the account's root, which stands in for the unknown caller who wrote the mapping"
@@ -83,7 +83,7 @@ func (s *service) problems(enabled []lambda.Mapping, now sqs.Time) (problems []t
 	return problems
 }
 
-// notExamined keeps a mapping from looking healthy only because its statistics are missing.
+// notExamined returns the finding for a mapping whose statistics are unavailable, so that it does not look healthy.
 func notExamined(m lambda.Mapping) trouble.Problem {
 	return trouble.Problem{
 		Kind: "mapping-not-examined", Severity: trouble.Warning, Subject: queueSubject(m),
@@ -94,8 +94,8 @@ func notExamined(m lambda.Mapping) trouble.Problem {
 	}
 }
 
-// stalled returns the finding of an enabled mapping, if it has one. Callers who may not read
-// messages or settings see its text, so that has neither the last error nor the URL.
+// stalled returns the finding for an enabled mapping that makes no progress, if any. The text omits the last error and
+// the function's URL, because callers without permission to read messages or settings can see it.
 func stalled(m lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) (trouble.Problem, bool) {
 	since, command := stats.StalledSince, []string{"function", "list", "--account", m.Account}
 	var cause string

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 )
 
-// other labels the sum of everything beyond Scrape.Limit, as in the metrics of queues.
+// other is the label value that aggregates all series beyond Scrape.Limit, as in the queue metrics.
 const other = "~other"
 
 var (
@@ -33,7 +33,7 @@ func (s *service) collect(out chan<- prometheus.Metric, scrape adminapi.Scrape) 
 	}
 }
 
-// collectMappings selects by name and not by traffic, so that counters stay in the same series.
+// collectMappings exports the first limit mappings by name, not by traffic, so that counters stay in one series.
 func collectMappings(out chan<- prometheus.Metric, mappings []lambda.Mapping, stats statsByUUID, limit int) {
 	type series struct{ account, source, function, outcome string }
 	counts := map[series]uint64{}

@@ -15,15 +15,15 @@ type FunctionList struct {
 // Function is an entry of the lambda setting.
 type Function struct {
 	Name        string `json:"name"`
-	URL         string `json:"url,omitempty"` // only for the operator, and without its password
-	TimeoutMS   int64  `json:"timeout_ms"`    // of a call by a mapping
+	URL         string `json:"url,omitempty"` // shown only to the operator, with the password masked
+	TimeoutMS   int64  `json:"timeout_ms"`    // timeout of an invocation by a mapping
 	Concurrency int    `json:"concurrency"`
 }
 
 // MappingList is the response of GET /queues/{account}/{name}/mappings.
 type MappingList struct {
 	Mappings []Mapping `json:"mappings"`
-	// StatisticsError says why the mappings have no statistics: the leader did not respond.
+	// StatisticsError is set if the mappings lack statistics because the leader did not respond.
 	StatisticsError string `json:"statistics_error,omitempty"`
 }
 
@@ -35,7 +35,7 @@ type Mapping struct {
 	Function string        `json:"function"`
 	State    lambda.Status `json:"state"`
 	Reason   lambda.Reason `json:"state_transition_reason"`
-	Paused   bool          `json:"paused"` // by a restore
+	Paused   bool          `json:"paused"` // paused by a restore from backup
 
 	BatchSize               int   `json:"batch_size"`
 	BatchingWindowMS        int64 `json:"batching_window_ms"`
@@ -46,12 +46,12 @@ type Mapping struct {
 	Statistics *Statistics `json:"statistics"`
 }
 
-// Statistics are those of the current leader, since its process started.
+// Statistics are a mapping's statistics on the current leader, counted since the leader's process started.
 type Statistics struct {
 	RunningCalls     int `json:"running_calls"`
-	ConcurrencyLimit int `json:"concurrency_limit"` // in force now; 0 while the mapping is not polled
+	ConcurrencyLimit int `json:"concurrency_limit"` // current limit; 0 while the mapping is not polled
 
-	// These count messages.
+	// Message counts.
 	Polled   uint64 `json:"polled"`
 	Filtered uint64 `json:"filtered"`
 	Invoked  uint64 `json:"invoked"`
@@ -62,14 +62,14 @@ type Statistics struct {
 	LastFailure *Failure `json:"last_failure"`
 }
 
-// Failure is something that went wrong in a call or with its messages.
+// Failure describes an error in invoking the function or in handling the messages of a batch.
 type Failure struct {
 	AtMS   int64  `json:"at_ms"`
 	Kind   string `json:"kind"`
 	Detail string `json:"detail"`
 }
 
-// Condition is the state for people, with whatever keeps the mapping from working.
+// Condition returns the mapping's state for display, with the reason why the mapping is not working, if any.
 func (m Mapping) Condition() string {
 	switch state := string(m.State); {
 	case m.Paused:

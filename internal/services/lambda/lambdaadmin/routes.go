@@ -28,14 +28,14 @@ func (s *service) listQueueMappings(w http.ResponseWriter, r *http.Request) {
 	}))
 }
 
-// functions lists those that the caller can use. Like all settings, their URLs are for the operator:
-// a path or a query can hold a token, which is not masked.
+// functions lists the functions that the caller can use. Like all settings, URLs are shown only to the operator: the
+// path or query may contain a token, which is not masked.
 func (s *service) functions(r *http.Request) []Function {
 	settings, list := s.node.Settings(), []Function{}
 	if settings.Access == raftfsm.PoliciesEnforce && !s.port.Sees(r, settings.Account) {
 		return list
 	}
-	parsed, _ := delivery.Rules(settings.Delivery).ParseFunctions() // validated when it was set
+	parsed, _ := delivery.Rules(settings.Delivery).ParseFunctions() // the setting was validated when it was stored
 	isOperator := s.port.Allows(r, adminapi.Rule{})
 	for entry := range strings.SplitSeq(maskedFunctions(settings), ",") {
 		name, url, _ := strings.Cut(strings.TrimSpace(entry), "=")
@@ -53,7 +53,7 @@ func (s *service) functions(r *http.Request) []Function {
 	return list
 }
 
-// maskedFunctions is the lambda setting as operators see it, without passwords.
+// maskedFunctions returns the lambda setting with its passwords masked, as operators see it.
 func maskedFunctions(settings raftfsm.Settings) string {
 	for _, setting := range settings.List() {
 		if setting.Name == "lambda" {
@@ -69,7 +69,7 @@ func (s *service) describe(r *http.Request, selects func(lambda.Mapping) bool) M
 	list := MappingList{Mappings: make([]Mapping, len(mappings))}
 	stats, err := s.statsOf(r.Context(), mappings)
 	if err != nil {
-		list.StatisticsError = "the leader did not respond" // the error can name its address
+		list.StatisticsError = "the leader did not respond" // err is not shown, because it may contain the leader's address
 	}
 	for i, m := range mappings {
 		list.Mappings[i] = Mapping{

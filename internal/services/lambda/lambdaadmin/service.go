@@ -1,8 +1,7 @@
-// Package lambdaadmin shows functions and event source mappings to operators: it has their routes on
-// the admin port, their metrics, and their findings.
+// Package lambdaadmin provides the admin routes, metrics and findings for functions and event source mappings.
 //
-// Mappings are replicated, so any node reads them locally. Their statistics exist only in the
-// leader's poller, so a follower queries the leader for them.
+// Mappings are replicated, so any node reads them locally. Their statistics exist only in the leader's poller, so a
+// follower queries the leader for them.
 package lambdaadmin
 
 import (
@@ -18,7 +17,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// statsByUUID lacks the mappings that the leader has not adopted yet.
+// statsByUUID holds statistics by mapping UUID. Mappings that the leader has not adopted yet are absent.
 type statsByUUID = map[string]lambdaworker.MappingStats
 
 type service struct {
@@ -28,7 +27,7 @@ type service struct {
 	leaderStats func(ctx context.Context, uuids []string) (statsByUUID, error)
 }
 
-// New returns the admin part of Lambda. The node must have the worker lambdaworker.New.
+// New returns Lambda's part of the admin API. The node must run the worker that lambdaworker.New creates.
 func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	poller, ok := worker.Find[*lambdaworker.Poller](node.Workers())
 	if !ok {
@@ -73,7 +72,7 @@ func (s *service) localStats(uuids []string) statsByUUID {
 	return selected
 }
 
-// statsOf returns the leader's statistics. Without mappings it makes no request.
+// statsOf fetches the statistics of the mappings from the leader. It sends no request if mappings is empty.
 func (s *service) statsOf(ctx context.Context, mappings []lambda.Mapping) (statsByUUID, error) {
 	if len(mappings) == 0 {
 		return nil, nil

@@ -21,7 +21,7 @@ var (
 	errService          = awsapi.Error{Code: "ServiceException", Status: http.StatusInternalServerError}
 )
 
-// conditions has Lambda's codes for the errors that all services share.
+// conditions maps the errors that all services share to Lambda's error codes.
 var conditions = map[awsapi.Condition]awsapi.Error{
 	awsapi.AccessDenied:        errAccessDenied,
 	awsapi.Unsigned:            {Code: "MissingAuthenticationTokenException", Status: http.StatusForbidden},
@@ -53,7 +53,7 @@ func errorOfCode(code string) awsapi.Error {
 	return errService
 }
 
-// errorMessage has the text of every error but lambda.Conflict, for which see explainConflict.
+// errorMessage returns the message for a state machine error. lambda.Conflict is handled by explainConflict.
 func errorMessage(_ *awsapi.Request, err awsapi.ServiceError) (string, bool) {
 	switch err.ErrorCode() {
 	case lambda.NotFound:
@@ -73,7 +73,7 @@ func hasCode(err error, code string) bool {
 	return ok && e.Code == code
 }
 
-// explainConflict returns other errors unchanged. The spaces inside the quotes are AWS's.
+// explainConflict converts lambda.Conflict to AWS's error, including its odd spacing. Other errors pass through.
 func explainConflict(err error, queueARN, function string) error {
 	if e, ok := errors.AsType[*lambda.Error](err); ok && e.Code == lambda.Conflict {
 		return errConflict.With(`An event source mapping with SQS arn (" ` + queueARN + ` ") and function (" ` + function +
@@ -82,7 +82,7 @@ func explainConflict(err error, queueARN, function string) error {
 	return err
 }
 
-// appendError writes the error document, whose members depend on the error as they do in AWS's model.
+// appendError appends the JSON error body. As in AWS's API model, its member names vary by error.
 func appendError(r *awsapi.Request, buf []byte, e awsapi.Error) []byte {
 	r.HTTP.Response.Header.Set("x-amzn-ErrorType", e.Code)
 	start := `{"Type":"User","message":`

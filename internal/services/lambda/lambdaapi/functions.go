@@ -18,8 +18,8 @@ const maxFunctionName = 256
 // AWS's pattern, except that a cluster's region need not look like one of AWS's.
 var functionName = regexp.MustCompile(`^(?:(?:(?:arn:[a-z-]+:lambda:)?(?:([a-z0-9-]+):)?(\d{12}):)?(?:function:)?([\w.-]+(?::(?:\$LATEST(?:\.PUBLISHED)?|[\w-]+))?))$`)
 
-// localFunction returns NAME or NAME:QUALIFIER. It returns "" if the text is invalid, or names
-// another account or region.
+// localFunction reduces a function name or ARN to NAME or NAME:QUALIFIER. It returns "" if the text is invalid, or
+// names another account or region.
 func localFunction(r *awsapi.Request, text string) string {
 	parts := functionName.FindStringSubmatch(text)
 	if parts == nil {
@@ -36,13 +36,13 @@ func functionARN(r *awsapi.Request, function string) string {
 	return lambda.FunctionARN(r.Settings.ARNs(), r.Caller.Account, function)
 }
 
-// functionTimeout looks a function up in the settings. Functions have no policies, so while access
+// functionTimeout returns a function's timeout from the cluster settings. Functions have no policies, so while access
 // is enforced, they exist only for the cluster's own account.
 func functionTimeout(r *awsapi.Request, function string) (timeout time.Duration, exists bool, err error) {
 	if r.Enforced() && r.Caller.Account != r.Settings.Account {
 		return 0, false, nil
 	}
-	if err := r.State.Sync(r.Context()); err != nil { // no precondition covers the settings
+	if err := r.State.Sync(r.Context()); err != nil { // the command's preconditions do not detect stale settings
 		return 0, false, err
 	}
 	functions, err := delivery.Rules(r.State.Settings().Delivery).ParseFunctions()
@@ -52,7 +52,7 @@ func functionTimeout(r *awsapi.Request, function string) (timeout time.Duration,
 
 func ceilSeconds(d time.Duration) int { return int((d + time.Second - 1) / time.Second) }
 
-// pathFunction is the function that the path and the Qualifier parameter name, as they were given.
+// pathFunction returns the function named in the URL path, with the Qualifier parameter appended, unvalidated.
 func pathFunction(r *awsapi.Request) string {
 	c := callOf(r)
 	if qualifier := c.Query.Get("Qualifier"); qualifier != "" && !strings.HasSuffix(c.Name, ":"+qualifier) {
@@ -61,7 +61,7 @@ func pathFunction(r *awsapi.Request) string {
 	return c.Name
 }
 
-// functionConfiguration has what the waiters of SDKs need. It must not reveal the function's URL.
+// functionConfiguration holds the response fields that SDK waiters need. It must not reveal the function's URL.
 type functionConfiguration struct {
 	FunctionName                     string
 	FunctionARN                      string `json:"FunctionArn"`

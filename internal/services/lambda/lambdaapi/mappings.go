@@ -18,7 +18,7 @@ import (
 
 const maxPage = 100
 
-// pathKey is the mapping that the path names by its UUID.
+// pathKey returns the key of the mapping whose UUID is in the URL path.
 func pathKey(r *awsapi.Request) lambda.Key {
 	return lambda.Key{Account: r.Caller.Account, UUID: callOf(r).Name}
 }
@@ -95,7 +95,7 @@ func updateMapping(r *awsapi.Request) error {
 	return respond(r, http.StatusAccepted, configurationOf(r.Settings.ARNs(), m))
 }
 
-// write proposes the form of a command that the cluster's state version knows.
+// write proposes withWriter, or plain if the cluster's state version is too old to record a mapping's writer.
 func write(r *awsapi.Request, plain, withWriter any) (lambda.Mapping, error) {
 	if r.Settings.Version < lambda.WriterVersion {
 		return awsapi.Do[lambda.Mapping](r, plain)
@@ -103,7 +103,7 @@ func write(r *awsapi.Request, plain, withWriter any) (lambda.Mapping, error) {
 	return awsapi.Do[lambda.Mapping](r, withWriter)
 }
 
-// mappingToUpdate returns the revision that was authorized, so that no other one is changed.
+// mappingToUpdate returns the mapping as authorization saw it, so that an update cannot change a later revision.
 func mappingToUpdate(r *awsapi.Request) (lambda.Mapping, error) {
 	if !r.Enforced() {
 		return awsapi.Do[lambda.Mapping](r, lambda.GetMapping{Key: pathKey(r)})
@@ -114,8 +114,8 @@ func mappingToUpdate(r *awsapi.Request) (lambda.Mapping, error) {
 	return lambda.Mapping{}, &lambda.Error{Code: lambda.NotFound}
 }
 
-// checkRunnable checks that a function and a queue exist and suit each other. As in AWS, either
-// may change later, so the state machine does not check this again.
+// checkRunnable checks that the function and queue exist, and that the visibility timeout covers the function's
+// timeout. As in AWS, either may change later, so the state machine does not repeat the check.
 func checkRunnable(r *awsapi.Request, queue sqs.QueueKey, function string) error {
 	timeout, exists, err := functionTimeout(r, function)
 	if err != nil {
@@ -149,7 +149,7 @@ func deleteMapping(r *awsapi.Request) error {
 }
 
 func respondWithMapping(r *awsapi.Request, status int, command any) error {
-	if _, ok := wire.ParseUUID(pathKey(r).UUID); !ok { // keeps a long path out of the log
+	if _, ok := wire.ParseUUID(pathKey(r).UUID); !ok { // keeps an arbitrarily long path out of the Raft log
 		return &lambda.Error{Code: lambda.NotFound}
 	}
 	m, err := awsapi.Do[lambda.Mapping](r, command)
@@ -181,7 +181,7 @@ func listMappings(r *awsapi.Request) error {
 	return respond(r, http.StatusOK, response)
 }
 
-// listCommand reads the query string. Possible is false if no mapping can have its source or function.
+// listCommand builds the command from the query string. possible is false if no mapping can match the filters.
 func listCommand(r *awsapi.Request) (list lambda.ListMappings, possible bool, err error) {
 	query := callOf(r).Query
 	list, possible = lambda.ListMappings{Account: r.Caller.Account, Limit: maxPage}, true

@@ -36,12 +36,12 @@ var routes = map[string]string{
 	"DELETE /2017-03-31/tags/*":                  "UntagResource",
 }
 
-// datedPath matches how all paths of Lambda begin, including those of unsupported actions.
+// datedPath matches the API version date that starts every Lambda path, including those of unsupported actions.
 var datedPath = regexp.MustCompile(`^/20\d\d-\d\d-\d\d/`)
 
 func claim(actions map[string]*awsapi.Action) func(*fasthttp.RequestHeader) (*awsapi.Action, awsapi.Format) {
 	return func(h *fasthttp.RequestHeader) (*awsapi.Action, awsapi.Format) {
-		// Every request on the port comes here, so the first test is cheap.
+		// This runs for every request on the API port, so check one byte before running the regular expression.
 		if uri := h.RequestURI(); len(uri) < len("/2015-") || uri[5] != '-' || !datedPath.Match(uri) {
 			return nil, nil
 		}
@@ -55,11 +55,11 @@ func claim(actions map[string]*awsapi.Action) func(*fasthttp.RequestHeader) (*aw
 
 // call is the awsapi.Format of one request, and holds its parameters.
 type call struct {
-	*awsapi.REST // Name is a UUID, an ARN or a function
+	*awsapi.REST // REST.Name is a mapping's UUID or ARN, or a function name
 	body         input
 
 	functionARN string          // the value of the condition key lambda:FunctionArn
-	authorized  *lambda.Mapping // as the rule saw it; nil if it does not exist or no rule has run
+	authorized  *lambda.Mapping // mapping as read during authorization; nil if it is missing or no rule ran
 	created     string          // the UUID of the new mapping
 }
 
@@ -78,13 +78,13 @@ func (c *call) Read(r *awsapi.Request) (wire.Input, int, error) {
 	}
 	err = json.Unmarshal(body, &c.body)
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		member := strings.TrimPrefix(wrong.Field, "options.") // the name of an embedded struct
+		member := strings.TrimPrefix(wrong.Field, "options.") // hide the name of the embedded Go struct
 		err = wire.ReadError("The value of " + member + " has the wrong type or is out of range.")
 	}
 	return in, size + decodedSize*len(body), err
 }
 
-// respond sets the status and, unless it is nil, the document of a successful response.
+// respond sets the status of a successful response, and encodes document as its JSON body unless document is nil.
 func respond(r *awsapi.Request, status int, document any) error {
 	r.HTTP.Response.SetStatusCode(status)
 	if document == nil {

@@ -22,7 +22,7 @@ func noteFunction(r *awsapi.Request, function string) {
 	}
 }
 
-// mayConsume requires of the caller what AWS requires of the function's execution role.
+// mayConsume checks that the caller has the queue permissions that AWS requires of a function's execution role.
 func mayConsume(r *awsapi.Request, queue sqs.QueueKey) error {
 	for _, action := range lambda.QueueActions {
 		if err := r.AuthorizeResource(action, raftfsm.QueueResource(queue), false); err != nil {
@@ -48,7 +48,7 @@ func mayCreate(r *awsapi.Request, action string) error {
 	if err := awsapi.MayReachFunction(r, callOf(r).functionARN); err != nil {
 		return err
 	}
-	if queue, err := sourceQueue(r, in.EventSourceARN); err == nil { // otherwise the action fails
+	if queue, err := sourceQueue(r, in.EventSourceARN); err == nil { // an invalid source is rejected later, by createMapping
 		return mayConsume(r, queue)
 	}
 	return nil
@@ -71,8 +71,8 @@ func onMapping(r *awsapi.Request, action string) error {
 	return r.AuthorizeResource(action, raftfsm.KeyOf(key.ResourceID()), false)
 }
 
-// mayUpdate authorizes the update for both the old and the new function. A caller who is denied a
-// function can neither move a mapping to it nor enable one.
+// mayUpdate authorizes the update for both the old and the new function. A caller who is denied a function can neither
+// point a mapping at that function nor enable a mapping that invokes it.
 func mayUpdate(r *awsapi.Request, action string) error {
 	c := callOf(r)
 	if err := onMapping(r, action); err != nil || c.authorized == nil {
@@ -92,7 +92,7 @@ func mayUpdate(r *awsapi.Request, action string) error {
 	return mayConsume(r, c.authorized.Queue())
 }
 
-// writer is the caller as a mapping records it.
+// writer returns the caller's identity, to be stored as Mapping.Writer.
 func writer(r *awsapi.Request) policy.Identity {
 	w := *policy.RootIn(r.Settings.Partition, r.Caller.Account)
 	if u := r.Caller.User; u != nil {

@@ -5,7 +5,7 @@ import (
 	"holdfast.internal/internal/services/lambda"
 )
 
-// Service returns the API.
+// Service returns the Lambda API.
 func Service() *awsapi.Service {
 	actions := awsapi.Actions(lambda.Name, []awsapi.Action{
 		{Name: "CreateEventSourceMapping", Rule: mayCreate, Run: createMapping},

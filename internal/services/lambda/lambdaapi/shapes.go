@@ -9,7 +9,7 @@ import (
 
 const reportBatchItemFailures = "ReportBatchItemFailures"
 
-// input has the members of all request bodies. An absent member is nil.
+// input is the union of the members of all request bodies. An absent member is nil.
 type input struct {
 	EventSourceARN                 string `json:"EventSourceArn"`
 	FunctionName                   *string
@@ -21,7 +21,7 @@ type input struct {
 	Tags                           map[string]string
 	options
 
-	// These are for other sources than SQS.
+	// The remaining members apply only to event sources other than SQS.
 	StartingPosition *string
 	AmazonManagedKafkaEventSourceConfig, BisectBatchOnFunctionError, DestinationConfig, DocumentDBEventSourceConfig,
 	MaximumRecordAgeInSeconds, MaximumRetryAttempts, ParallelizationFactor, Queues, SelfManagedEventSource,
@@ -36,7 +36,7 @@ func (p *present) UnmarshalJSON(value []byte) error {
 	return nil
 }
 
-// options are the structures that requests and responses share. In an update, an empty one
+// options holds the nested structures that appear in both requests and responses. In an update, an empty structure
 // removes the option.
 type options struct {
 	FilterCriteria          *filterCriteria `json:",omitempty"`
@@ -58,7 +58,7 @@ type (
 	}
 )
 
-// applyTo returns c with the members that the request has, except for the function.
+// applyTo returns c overwritten with the members present in the request, except for the function name.
 func (in *input) applyTo(c lambda.Config) lambda.Config {
 	c.Enabled = valueOr(in.Enabled, c.Enabled)
 	c.BatchSize = valueOr(in.BatchSize, c.BatchSize)
@@ -97,7 +97,7 @@ func valueOr[T any](p *T, fallback T) T {
 	return *p
 }
 
-// nonZero returns nil for the zero value.
+// nonZero returns a pointer to v, or nil if v is the zero value.
 func nonZero[T comparable](v T) *T {
 	if v == *new(T) {
 		return nil
@@ -121,7 +121,7 @@ func optionsOf(c lambda.Config) (o options) {
 	return o
 }
 
-// configuration is AWS's EventSourceMappingConfiguration, as far as it applies to SQS.
+// configuration is the subset of AWS's EventSourceMappingConfiguration that applies to SQS.
 type configuration struct {
 	UUID                           string
 	EventSourceMappingARN          string `json:"EventSourceMappingArn"`

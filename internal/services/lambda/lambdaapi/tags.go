@@ -16,13 +16,13 @@ import (
 	"holdfast.internal/policy"
 )
 
-// The limits of a tag, in characters.
+// The maximum lengths of a tag's key and value, in characters.
 const (
 	maxTagKey   = 128
 	maxTagValue = 256
 )
 
-// taggedKey is the mapping that the path names by its ARN.
+// taggedKey returns the key of the mapping whose ARN is in the URL path.
 func taggedKey(r *awsapi.Request) (lambda.Key, error) {
 	a, isARN := arns.Parse(callOf(r).Name)
 	id, isMapping := strings.CutPrefix(a.Resource, "event-source-mapping:")

@@ -68,7 +68,7 @@ func (v *violations) oneOf(member string, value *string, allowed ...string) {
 	}
 }
 
-// subset checks a list of enum values, which is no longer than the enum.
+// subset checks that every value is an allowed enum value, and that the list is no longer than the enum.
 func (v *violations) subset(member string, values []string, allowed ...string) {
 	if v.maxLength(member, values, len(values), len(allowed)) {
 		for i := range values {
@@ -84,7 +84,7 @@ func (v violations) err() error {
 	return errValidation.With(words.JoinViolations(v))
 }
 
-// violations checks each member of a create or update request by itself.
+// violations checks each member of a create or update request independently of the others.
 func (in *input) violations() (v violations) {
 	v.text("functionName", in.FunctionName, maxFunctionName, functionName)
 	v.between("batchSize", in.BatchSize, 1, 10_000)
@@ -114,7 +114,7 @@ func (in *input) violations() (v violations) {
 	return v
 }
 
-// checkAppliesToSQS rejects the members that are for other sources.
+// checkAppliesToSQS rejects request members that apply only to event sources other than SQS.
 func (in *input) checkAppliesToSQS() error {
 	if in.StartingPosition != nil {
 		return errInvalidParameter.With("StartingPosition is not valid for SQS event sources.")
@@ -145,7 +145,7 @@ func (in *input) checkAppliesToSQS() error {
 	return nil
 }
 
-// CheckConfig makes the checks of a configuration that need no cluster. The error is an *awsapi.Error.
+// CheckConfig validates a mapping's configuration without reading cluster state. The error is an *awsapi.Error.
 func CheckConfig(c lambda.Config, queueName string) error {
 	in := input{
 		FunctionName: &c.Function, BatchSize: &c.BatchSize, MaximumBatchingWindowInSeconds: new(int(c.BatchingWindow / time.Second)),
@@ -170,7 +170,7 @@ func checkFilters(patterns []string) error {
 	if len(patterns) > maxFilters {
 		return errInvalidParameter.With(fmt.Sprintf("An event source mapping can have at most %d filters.", maxFilters))
 	}
-	const invalid = "Invalid filter pattern definition. " // AWS gives no cause
+	const invalid = "Invalid filter pattern definition. " // AWS's message ends here; Holdfast appends the cause
 	for _, text := range patterns {
 		pattern, err := sns.ParseEventPattern(text)
 		if e, ok := errors.AsType[*sns.Error](err); ok {
@@ -179,7 +179,7 @@ func checkFilters(patterns []string) error {
 			return err
 		}
 		for _, key := range pattern.TopLevelKeys() {
-			if !slices.Contains(recordKeys, key) { // AWS accepts it, and deletes the messages that fail to match
+			if !slices.Contains(recordKeys, key) { // AWS accepts such a key, and then deletes all messages that fail to match
 				return errInvalidParameter.With(fmt.Sprintf(invalid+`An SQS record has no key %q. Put the fields of a message under "body", `+
 					`as in {"body":{"type":["order"]}}. The keys of a record are %s.`, key, strings.Join(recordKeys, ", ")))
 			}
@@ -194,7 +194,7 @@ var recordKeys = []string{
 	"messageAttributes", "messageId", "receiptHandle",
 }
 
-// patternCause words an error of ParseEventPattern without the position and the prefix that SNS gives it.
+// patternCause returns the message for a ParseEventPattern error, without the position and prefix that SNS adds.
 func patternCause(e *sns.Error) string {
 	text := words.SNS(&sns.Error{Reason: e.Reason, Args: e.Args, Where: sns.Where{Document: sns.FilterPolicyAttribute}})
 	return strings.TrimPrefix(text, "Invalid parameter: FilterPolicy: ")

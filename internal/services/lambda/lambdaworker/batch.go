@@ -10,17 +10,17 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// batch is the messages of one call, from their receive until they are deleted or given up.
+// batch holds the messages of one function call, from when they are received until they are deleted or released.
 type batch struct {
 	*dispatcher
-	visibility  time.Duration // of its receives
+	visibility  time.Duration // visibility timeout with which the messages were received
 	releaseSlot func()
-	memory      int // bytes held of the budget
+	memory      int // bytes charged to the poller's memory budget
 	event       event
 }
 
-// run processes the batch. The dispatcher's context only ends the collection of messages; a call is
-// canceled only when the node drains.
+// run processes the batch. Canceling ctx, the dispatcher's context, only stops message collection. A running call is
+// canceled only by draining, which ends when the node shuts down.
 func (b *batch) run(ctx, draining context.Context) {
 	m := b.state
 	defer m.update(func() { m.batches-- })
@@ -37,14 +37,14 @@ func (b *batch) run(ctx, draining context.Context) {
 	m.update(func() { m.stats.Deleted += uint64(deleted) })
 }
 
-// verdict says what happens to the messages of a batch. Those that it omits have failed.
+// verdict lists the messages of a batch to delete (processed) and to defer. All others have failed.
 type verdict struct {
 	processed []sqs.Receipt
 	deferred  []sqs.Receipt
-	delay     time.Duration // of the deferral
+	delay     time.Duration // how long the deferred messages stay invisible
 }
 
-// call invokes the function, if that is still right.
+// call invokes the function, or defers the messages if time is short or the mapping may no longer make calls.
 func (b *batch) call(ctx, draining context.Context) verdict {
 	node, m := &b.poller.node, b.state
 	if len(b.event.records) == 0 {
@@ -81,9 +81,9 @@ func (b *batch) call(ctx, draining context.Context) verdict {
 	return verdict{processed: processed}
 }
 
-// timeLeft returns the timeout of a call that starts now. It leaves time to delete the messages
-// before the first of them becomes visible. If Holdfast's own delays have used up half of the call's
-// time, what is left is not enough, since a timeout would count against the messages.
+// timeLeft returns the timeout for a call that starts now, leaving time to delete the messages before the first one
+// becomes visible again. enough is false if Holdfast's own delays have used more than half of the call's time, because
+// a timeout would then unfairly count against the messages.
 func (b *batch) timeLeft(first sqs.Receipt) (timeout time.Duration, enough bool) {
 	full := min(b.function.InvokeTimeout, b.visibility)
 	margin := min(time.Second, full/10)
@@ -133,7 +133,7 @@ func (b *batch) rejected(result delivery.InvokeResult) (delay time.Duration) {
 	return delay
 }
 
-// finished records a call that the function accepted.
+// finished updates the statistics, backoff and concurrency ramp after a call that the function accepted.
 func (b *batch) finished(processed int) {
 	m, invoked := b.state, len(b.event.records)
 	m.update(func() {
@@ -158,8 +158,8 @@ func (b *batch) callFailed(kind, detail string) {
 	b.oncePerMinute(&b.state.nextFailed).Warn("event source mapping's function call failed; holdfast function list shows why", "kind", kind)
 }
 
-// oncePerMinute returns the mapping's logger if next, a field of the mapping, has passed, and then
-// moves it a minute ahead. Otherwise it returns a logger that discards.
+// oncePerMinute rate-limits a warning. If the time in *next, a field of the mapping, has passed, it sets *next a minute
+// ahead and returns the mapping's logger. Otherwise it returns a logger that discards its output.
 func (b *batch) oncePerMinute(next *time.Duration) *slog.Logger {
 	node, m := &b.poller.node, b.state
 	now := node.Elapsed()

@@ -12,11 +12,10 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// maxParallelReceives is how many receives one batch has in progress at most.
+// maxParallelReceives is the maximum number of concurrent receives per batch.
 const maxParallelReceives = 16
 
-// collect fills the batch until it is full or the batching window ends. It stops early when ctx, the
-// dispatcher's, is done.
+// collect fills the batch until it is full or the batching window ends. It stops early if the dispatcher cancels ctx.
 func (b *batch) collect(ctx, draining context.Context) {
 	node := &b.poller.node
 	want := sqs.MaxReceivedMessages
@@ -29,7 +28,7 @@ func (b *batch) collect(ctx, draining context.Context) {
 		if len(b.event.records) == before && b.slotIsWanted() {
 			return
 		}
-		if len(messages) == want { // doubling keeps the surplus small if the event is about to be full
+		if len(messages) == want { // grow gradually, so that few messages are left over when the event hits its size limit
 			want = min(2*want, maxParallelReceives*sqs.MaxReceivedMessages)
 		}
 		if !b.awaitMore(ctx, b.event.records[0].receipt.ReceivedAt.Add(b.BatchingWindow).Sub(node.Now())) {
@@ -38,8 +37,8 @@ func (b *batch) collect(ctx, draining context.Context) {
 	}
 }
 
-// slotIsWanted reports whether another caller is waiting for the function. That ends the batching
-// window of a batch that is not growing.
+// slotIsWanted reports whether another caller is waiting for one of the function's concurrency slots. If so, a batch
+// that has stopped growing ends its batching window early.
 func (b *batch) slotIsWanted() bool { return b.poller.node.FunctionSlots.HasWaiters(b.function.Group) }
 
 // awaitMore reports whether more messages became available within the rest of the batching window.
@@ -81,12 +80,11 @@ func (b *batch) receive(ctx context.Context, count int) []worker.Message {
 	return slices.Concat(results...)
 }
 
-// addAll adds messages to the event in their order, and reports whether it can take more. It stops
-// at a message that does not fit or cannot be read, and defers the rest, so that none overtakes
-// another in a FIFO group.
+// addAll adds messages to the event in order, and reports whether the event can take more. It stops at the first
+// message that does not fit or cannot be read and defers the rest, to preserve the order within FIFO groups.
 func (b *batch) addAll(draining context.Context, messages []worker.Message) (more bool) {
 	var filtered, rest []sqs.Receipt
-	more = b.mayCall() // the filters may have been replaced during the receive
+	more = b.mayCall() // an update may have replaced the filters during the receive
 	for i := range messages {
 		m := &messages[i]
 		result := doesNotFit
@@ -109,6 +107,7 @@ func (b *batch) addAll(draining context.Context, messages []worker.Message) (mor
 	return more
 }
 
+// addResult is the outcome of trying to add a message to a batch's event.
 type addResult int
 
 const (

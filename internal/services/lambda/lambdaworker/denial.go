@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Replica is a node or its state machine.
+// Replica reads the replicated state. Both a node and its state machine implement it.
 type Replica interface {
 	Resource(raftfsm.ResourceKey) *raftfsm.Resource
 	Identities() *iam.State
@@ -37,8 +37,8 @@ func Denial(r Replica, m *lambda.Mapping, now sqs.Time) target.Denial {
 	return target.NotDenied
 }
 
-// principal is the mapping's writer, with the tags that it has now unless it was deleted. A mapping
-// whose writer is unknown acts as the root of its account.
+// principal returns the identity for which a mapping is authorized: its writer, with that user's current tags if the
+// user still exists. A mapping with an unknown writer acts as the root of its account.
 func principal(m *lambda.Mapping, identities *iam.State, partition arns.Partition) *policy.Identity {
 	if m.Writer.Name == "" {
 		return policy.RootIn(partition, m.Account)
@@ -50,7 +50,7 @@ func principal(m *lambda.Mapping, identities *iam.State, partition arns.Partitio
 	return &writer
 }
 
-// facts are the condition keys of a receive. It uses no network, so it is secure and has no aws:SourceIp.
+// facts returns the condition keys of a mapping's receive, which is in-process: secure, and without aws:SourceIp.
 func facts(region string, now sqs.Time) policy.Context {
 	at := time.UnixMilli(int64(now)).UTC()
 	return policy.Context{
@@ -61,7 +61,7 @@ func facts(region string, now sqs.Time) policy.Context {
 	}
 }
 
-// isDenied reports whether the queue's policy stops the mapping now.
+// isDenied reports whether the queue's policy currently denies the mapping access.
 func (d *dispatcher) isDenied() bool {
 	node := &d.poller.node
 	return Denial(node.Machine, &d.Mapping, node.Now()) == target.Denied

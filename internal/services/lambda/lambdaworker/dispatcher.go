@@ -13,24 +13,24 @@ import (
 )
 
 const (
-	// recheckInterval is how often a dispatcher checks conditions that nothing announces.
+	// recheckInterval is how often a dispatcher polls conditions for which there is no notification.
 	recheckInterval = 250 * time.Millisecond
-	// retryInterval follows an error, such as a missing queue.
+	// retryInterval is the delay after an error, such as a missing queue.
 	retryInterval = time.Second
 
-	// These stand for a duration in the result of dispatcher.delay.
+	// Sentinel results of dispatcher.delay: wait until messages arrive, or until the dispatcher is woken.
 	untilMessages time.Duration = -1
 	untilWoken    time.Duration = math.MaxInt64
 )
 
-// dispatcher starts the batches of one config of a mapping.
+// dispatcher starts the batches of one mapping. It is replaced whenever the mapping's config changes.
 type dispatcher struct {
 	config
 	poller  *Poller
 	state   *mapping
 	calls   *callStats
 	filters []*sns.EventPattern
-	stop    func() // returns when no further batch can start
+	stop    func() // stops the dispatcher, and blocks until no further batch can start
 }
 
 func (p *Poller) startDispatcher(term context.Context, c config) *dispatcher {
@@ -60,7 +60,7 @@ func (d *dispatcher) run(ctx context.Context) {
 	node := &d.poller.node
 	for _, text := range d.Filters {
 		pattern, err := sns.ParseEventPattern(text)
-		if err != nil { // the API has checked it, but possibly that of another release
+		if err != nil { // the API validated the filter, but possibly in a different release
 			d.state.recordFailure(failedToFilter, err.Error(), node.Now())
 			node.Logger.Error("event source mapping is not polled: invalid filter", "uuid", d.UUID, "err", err)
 			return
@@ -91,12 +91,12 @@ func (d *dispatcher) sleep(ctx context.Context, delay time.Duration) {
 	}
 }
 
-// delay returns 0 if a batch should start now, and otherwise how long to wait before asking again.
+// delay returns 0 if a batch should start now, or else how long to wait before checking again.
 func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
 	node, m := &d.poller.node, d.state
 	q, exists := d.poller.readQueue(d.Queue())
-	// A function that takes one call at a time, such as the runtime interface emulator, may crash
-	// if a call of the previous leader is still running.
+	// A function that handles one call at a time, such as the Lambda runtime interface emulator, may crash if it is
+	// invoked while a call from the previous leader is still running.
 	mayCall := d.mayCall() && (d.function.Concurrency > 1 || !d.poller.mayHaveEarlierCalls(&d.config, m))
 	denied := !mayCall && d.isDenied()
 	now := node.Elapsed()
@@ -125,7 +125,7 @@ func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
 	}
 	perBatch := d.BatchSize
 	if sqs.IsFIFO(d.QueueName) {
-		perBatch = 1 // group
+		perBatch = 1 // for a FIFO queue, q.Available counts message groups
 	}
 	switch {
 	case !mayCall:
@@ -142,8 +142,8 @@ func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
 	return 0, q
 }
 
-// startBatch waits for memory and a slot of the function, so that what a batch receives can be
-// passed on at once. An idle mapping holds neither.
+// startBatch acquires memory and a concurrency slot before starting a batch, so that received messages can go to the
+// function immediately. An idle mapping holds neither.
 func (d *dispatcher) startBatch(ctx context.Context) {
 	node, m := &d.poller.node, d.state
 	if !d.poller.memory.await(ctx, d.function.Group) {
@@ -153,7 +153,7 @@ func (d *dispatcher) startBatch(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	delay, q := d.delay() // the wait may have been long
+	delay, q := d.delay() // check again, because acquiring the slot may have taken a long time
 	if delay != 0 {
 		release()
 		return
@@ -166,8 +166,8 @@ func (d *dispatcher) startBatch(ctx context.Context) {
 	}
 }
 
-// mayCall reports whether a receive or call may start. It reads the state, because the dispatcher
-// is stopped only some time after the response to an update.
+// mayCall reports whether a receive or call may start. It checks the replicated revision, because an outdated
+// dispatcher is stopped only some time after the client has received the response to its update.
 func (d *dispatcher) mayCall() bool {
 	var current lambda.Mapping
 	d.poller.node.Machine.View(func(v raftfsm.View) { current, _ = lambda.Lookup(v, d.Key) })

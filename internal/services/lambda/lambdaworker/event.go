@@ -22,8 +22,8 @@ const (
 // event is the payload of a call.
 type event struct {
 	records     []record
-	bytes       int    // of the records, each with a comma
-	traceHeader string // of the first message
+	bytes       int    // total size of the records, counting one comma for each
+	traceHeader string // trace header of the first message
 }
 
 // record is one message of an event.
@@ -46,7 +46,7 @@ func (e *event) add(r record, traceHeader string) {
 	e.bytes += len(r.json) + 1
 }
 
-// encode moves the JSON of the records into the result.
+// encode returns the event's JSON, and releases the JSON of the individual records.
 func (e *event) encode() []byte {
 	b := append(make([]byte, 0, len(eventPrefix)+e.bytes+len(eventSuffix)), eventPrefix...)
 	for i := range e.records {
@@ -59,7 +59,7 @@ func (e *event) encode() []byte {
 	return append(b, eventSuffix...)
 }
 
-// receipts returns those of all records whose IDs are not in except.
+// receipts returns the receipts of all records whose IDs are not in except.
 func (e *event) receipts(except map[sqs.MessageID]bool) []sqs.Receipt {
 	receipts := make([]sqs.Receipt, 0, len(e.records))
 	for _, r := range e.records {
@@ -93,7 +93,7 @@ func (c *config) newRecord(settings *raftfsm.Settings, m *sqs.Received, content 
 	switch {
 	case len(content.Attributes) > 0:
 		text("md5OfMessageAttributes", hex.EncodeToString(content.AttributesMD5[:]))
-	case c.BatchingWindow > 0: // AWS omits the key only if there is no window
+	case c.BatchingWindow > 0: // with a batching window AWS sends null; without one it omits the key
 		b = append(b, `,"md5OfMessageAttributes":null`...)
 	}
 	text("md5OfBody", hex.EncodeToString(content.BodyMD5[:]))
@@ -115,7 +115,7 @@ func appendMessageAttribute(b []byte, a *sqs.MessageAttribute) []byte {
 	return append(b, '}')
 }
 
-// appendKey begins the next member of the object that b ends in.
+// appendKey appends a member name to the open JSON object at the end of b, after a comma if needed.
 func appendKey(b []byte, name string) []byte {
 	if b[len(b)-1] != '{' {
 		b = append(b, ',')

@@ -8,21 +8,21 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// mapping is the local state of a mapping. It outlives revisions and terms, as batches do, so
-// the batches of an earlier revision count against the concurrency of the current one.
+// mapping is the node-local state of an event source mapping. It outlives revisions and Raft terms, as batches do, so
+// batches started under an earlier revision count against the current concurrency limit.
 type mapping struct {
-	wake              chan struct{} // capacity 1: tells the dispatcher that the fields have changed
-	earlierCallsUntil atomic.Int64  // by Node.Elapsed; see Poller.assumeEarlierCalls
+	wake              chan struct{} // capacity 1; signals the dispatcher that the fields have changed
+	earlierCallsUntil atomic.Int64  // Node.Elapsed time until which a previous leader's calls may be running
 
 	mu          sync.Mutex
-	batches     int    // from before the receive until after the delete
+	batches     int    // batches in progress, from before their receive until after their delete
 	collecting  int    // batches that are still receiving
-	functionARN string // to which ramp, backoff and stats.Stall apply
+	functionARN string // function that ramp, backoff and stats.Stall refer to
 	ramp        ramp
 	backoff     backoff
 	stats       MappingStats
 
-	// When each warning may be logged again, by Node.Elapsed.
+	// The Node.Elapsed times at which each rate-limited warning may next be logged.
 	nextFiltered, nextFailed, nextIgnored time.Duration
 }
 
@@ -45,7 +45,7 @@ func (m *mapping) hasBatches() bool {
 	return m.batches > 0
 }
 
-// setStall keeps the start of a stall that continues. The caller holds mu.
+// setStall sets or clears the stall reason. An unchanged reason keeps its start time. The caller must hold mu.
 func (m *mapping) setStall(stall Stall, now sqs.Time) {
 	switch {
 	case stall == "":

@@ -7,25 +7,25 @@ import (
 
 const (
 	maxMemory = 256 << 20
-	// readerBytes is what one message can take while it is read, encoded and filtered.
+	// readerBytes is the memory that one message may need while it is read, encoded and filtered.
 	readerBytes = 4 << 20
 	// callBytes is charged for the goroutines, connection and response of a call.
 	callBytes = 64 << 10
 )
 
-// memory is the budget of all batches. A quarter limits how many messages are read at a time, since
-// their size is unknown until then. The rest holds records.
+// memory is the memory budget shared by all batches. A quarter of it bounds the number of concurrent message reads,
+// because a message's size is unknown until it is read. The rest holds encoded records.
 //
-// A function may add a record only while it holds less than is free. So a function that hangs takes
-// about half of what the others have left, and the budget is exceeded by at most one record.
-// A batch never waits for memory: it ends early instead.
+// A function may add a record only while it holds fewer bytes than are free. A hung function therefore takes about half
+// of what the others have left, and the budget is exceeded by at most one record. A batch never waits for memory: it
+// ends early instead.
 type memory struct {
 	readers chan struct{}
 
 	mu    sync.Mutex
 	free  int
-	held  map[string]int // by delivery.FunctionLimits.Group
-	freed chan struct{}  // closed by the next release; nil if nobody waits
+	held  map[string]int // bytes held, keyed by delivery.FunctionLimits.Group
+	freed chan struct{}  // closed by the next release; nil if there are no waiters
 }
 
 func newMemory(nodeMemory int64) *memory {

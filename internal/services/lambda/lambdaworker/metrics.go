@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// The columns of a function's series. Members exchange their numbers, so add new ones at the end.
+// The columns of a function's metric series. Nodes exchange these indexes, so add new columns at the end.
 const (
 	invocationsColumn = iota
 	errorsColumn
@@ -55,8 +55,8 @@ func readFunctions(_ context.Context, node metricrecorder.Node) (readings []metr
 	return readings, nil
 }
 
-// countCall counts a call that has ended. As in AWS, a throttled call is no invocation. A function
-// that is not reached counts like one that fails to start, so that an alarm on Errors notices it.
+// countCall records a finished call in the CloudWatch metrics. As in AWS, a throttled call is not an invocation. An
+// unreachable function counts as one that failed to start, so that an alarm on Errors fires.
 func (p *Poller) countCall(c *config, outcome delivery.InvokeOutcome) {
 	function := functionKey{c.Account, c.functionName()}
 	p.mu.Lock()

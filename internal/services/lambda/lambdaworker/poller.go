@@ -1,17 +1,17 @@
-// Package lambdaworker is the leader worker of event source mappings: it receives messages, passes
-// them to functions in batches, and deletes those that were processed.
+// Package lambdaworker runs event source mappings on the leader: it receives messages, passes them to functions in
+// batches, and deletes those that were processed.
 //
 // Three kinds of goroutines do the work:
 //
-//   - Poller.Serve follows the replicated mappings for one term, and completes their transitions.
-//   - A dispatcher for each active mapping starts a batch whenever there are messages, and a slot of
-//     the function and memory to process them. It is replaced when the mapping changes.
-//   - A batch receives, calls the function, and deletes. It outlives its dispatcher and the term.
+//   - Poller.Serve watches the replicated mappings for one Raft term, and completes their transitions.
+//   - One dispatcher per active mapping starts a batch whenever messages, memory and one of the function's concurrency
+//     slots are available. The dispatcher is replaced when the mapping changes.
+//   - A batch receives, calls the function, and deletes. It can outlive its dispatcher and the term.
 //
-// A received message ends in one of three ways. It is deleted if the function reported success or if
-// it matches no filter. It is left alone until its visibility timeout if the function failed or if
-// it cannot be read. In every other case it is deferred, which undoes the increment of its receive
-// count. Messages are never carried over to another batch, so FIFO order is the queue's concern.
+// A received message has one of three outcomes. It is deleted if the function reported success or no filter matches. It
+// stays in flight until its visibility timeout if the function failed or the message is unreadable. Otherwise it is
+// deferred, which undoes the increment of its receive count. Messages never carry over to another batch, so the queue
+// alone maintains FIFO order.
 package lambdaworker
 
 import (
@@ -27,27 +27,27 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// transitionInterval is how often a transition that is waiting for calls is checked.
+// transitionInterval is how often Serve rechecks a transition that is waiting for running calls to end.
 const transitionInterval = 100 * time.Millisecond
 
-// maxCommands is how many commands all batches have in progress at most. They share the node's
-// session with its clients, which have to wait once it holds 16,384 operations.
+// maxCommands limits the in-flight commands of all batches together. Batches share the node's session with API clients,
+// which must wait once the session holds 16,384 operations.
 const maxCommands = 2048
 
 // Poller polls the queues of all event source mappings while its node leads.
 type Poller struct {
 	node     worker.Node
 	memory   *memory
-	commands chan struct{} // a semaphore of maxCommands
+	commands chan struct{} // semaphore with capacity maxCommands
 
 	mu        sync.Mutex
 	mappings  map[lambda.Key]*mapping // written only by Serve
-	functions map[string]*callStats   // likewise; by name without a qualifier
+	functions map[string]*callStats   // written only by Serve; keyed by function name without qualifier
 
-	recentCalls map[callKey]uint64 // since takeCalls
+	recentCalls map[callKey]uint64 // call counts since takeCalls last ran
 }
 
-// New is the worker.Factory of a Poller.
+// New returns a Poller. It is a worker.Factory.
 func New(node worker.Node) worker.Worker {
 	return &Poller{
 		node: node, memory: newMemory(node.Memory), commands: make(chan struct{}, maxCommands),
@@ -83,7 +83,7 @@ func (p *Poller) Serve(ctx context.Context) {
 	}
 }
 
-// config is a revision of a mapping, with what the cluster's settings say about its function.
+// config is one revision of a mapping, together with its function's limits from the cluster settings.
 type config struct {
 	lambda.Mapping
 	function function
@@ -99,7 +99,7 @@ func (p *Poller) readConfigs() map[lambda.Key]config {
 	var mappings []lambda.Mapping
 	p.node.Machine.View(func(v raftfsm.View) { mappings = lambda.Mappings(v) })
 	settings := p.node.Machine.Settings()
-	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // if they are invalid, none has a URL
+	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // if the setting is invalid, no function has a URL
 	configs := make(map[lambda.Key]config, len(mappings))
 	for _, m := range mappings {
 		f := function{arn: m.FunctionARN(settings.ARNs())}
@@ -109,7 +109,7 @@ func (p *Poller) readConfigs() map[lambda.Key]config {
 	return configs
 }
 
-// track creates the local state of new mappings and functions, and drops that of the removed ones.
+// track creates local state for new mappings and functions, and drops the state of removed ones.
 func (p *Poller) track(configs map[lambda.Key]config) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -127,7 +127,7 @@ func (p *Poller) track(configs map[lambda.Key]config) {
 	maps.DeleteFunc(p.functions, func(name string, _ *callStats) bool { return !used[name] })
 }
 
-// reconcile leaves exactly one dispatcher, with the current config, for each active mapping.
+// reconcile starts and stops dispatchers until each active mapping has exactly one, with the current config.
 func (p *Poller) reconcile(ctx context.Context, dispatchers map[lambda.Key]*dispatcher, configs map[lambda.Key]config) {
 	for key, d := range dispatchers {
 		if c := configs[key]; c.Revision != d.Revision || c.function != d.function {
@@ -142,8 +142,8 @@ func (p *Poller) reconcile(ctx context.Context, dispatchers map[lambda.Key]*disp
 	}
 }
 
-// assumeEarlierCalls is called at the start of a term. The calls of the previous leader are not in
-// the log, but each has messages in flight, and none outlasts the function's timeout.
+// assumeEarlierCalls records, at the start of a term, until when calls by the previous leader may still be running.
+// Such calls are not in the log, but each has messages in flight and ends within the function's timeout.
 func (p *Poller) assumeEarlierCalls(configs map[lambda.Key]config) {
 	for key, c := range configs {
 		var until time.Duration
@@ -166,8 +166,8 @@ func (p *Poller) mayHaveEarlierCalls(c *config, m *mapping) bool {
 	return false
 }
 
-// completeTransitions proposes the end of each transition that is over, and reports whether any
-// mapping was in transition. The dispatchers must have been reconciled with the same configs.
+// completeTransitions proposes CompleteTransition for every mapping that is ready for it, and reports whether any
+// mapping was in transition. The dispatchers must already be reconciled with the same configs.
 func (p *Poller) completeTransitions(ctx context.Context, configs map[lambda.Key]config) (found bool) {
 	var proposals sync.WaitGroup
 	defer proposals.Wait()
@@ -180,14 +180,14 @@ func (p *Poller) completeTransitions(ctx context.Context, configs map[lambda.Key
 			continue
 		}
 		proposals.Go(func() {
-			_, _ = p.node.Propose(ctx, lambda.CompleteTransition{Key: key, Revision: c.Revision}) // the next round retries
+			_, _ = p.node.Propose(ctx, lambda.CompleteTransition{Key: key, Revision: c.Revision}) // on failure, Serve's next iteration retries
 		})
 	}
 	return found
 }
 
-// concurrently calls command for 0 to n-1, within maxCommands, and waits for all calls. Callers take
-// turns, so a small batch does not wait for all commands of a large one.
+// concurrently runs command(0) to command(n-1) in parallel, limited by maxCommands, and waits for them. Callers acquire
+// the semaphore one command at a time, so a small batch does not wait for the whole of a large one.
 func (p *Poller) concurrently(n int, command func(i int)) {
 	run := func(i int) {
 		command(i)
@@ -205,7 +205,7 @@ func (p *Poller) concurrently(n int, command func(i int)) {
 	}
 }
 
-// readQueue returns false if the queue does not exist or is damaged.
+// readQueue returns a queue's receive status. ok is false if the queue does not exist or is damaged.
 func (p *Poller) readQueue(key sqs.QueueKey) (q sqs.ReceiveStatus, ok bool) {
 	now := p.node.Now()
 	p.node.Machine.View(func(v raftfsm.View) { q, ok = v.Queues().ReceiveStatus(key, now) })
@@ -217,8 +217,8 @@ func (c *config) visibilityTimeout(q sqs.ReceiveStatus) time.Duration {
 	needed := c.BatchingWindow + c.function.InvokeTimeout
 	switch {
 	case c.BatchingWindow > 0 && needed > q.VisibilityTimeout:
-		return needed + 30*time.Second // as AWS does
-	case q.VisibilityTimeout == 0: // no call could start
+		return needed + 30*time.Second // AWS adds the same margin
+	case q.VisibilityTimeout == 0: // a zero timeout would leave no time for any call
 		return needed
 	}
 	return q.VisibilityTimeout

@@ -16,10 +16,10 @@ var (
 	errUnknownItem       = errors.New("an itemIdentifier in batchItemFailures is missing, or is not the ID of a message in the batch")
 )
 
-// itemFailures is the list of a partial batch response.
+// itemFailures is the batchItemFailures list of a partial batch response.
 type itemFailures []struct{ ItemIdentifier string }
 
-// UnmarshalJSON appends, so that a repeated key cannot withdraw a failure.
+// UnmarshalJSON appends to f, so that a duplicate JSON key cannot erase failures that were already listed.
 func (f *itemFailures) UnmarshalJSON(list []byte) error {
 	var items []struct{ ItemIdentifier string }
 	err := json.Unmarshal(list, &items)
@@ -33,9 +33,8 @@ func listsFailures(response []byte) bool {
 	return json.Unmarshal(response, &parsed) == nil && len(parsed.BatchItemFailures) > 0
 }
 
-// parseItemFailures returns the messages that a partial batch response reports as failed. After an
-// error, the whole batch has failed. Keys are matched regardless of case, so a response that is
-// capitalized differently does not count as a success.
+// parseItemFailures returns the messages that a partial batch response reports as failed. An error means that the whole
+// batch has failed. Keys match case-insensitively, so a differently capitalized response is not taken for success.
 func parseItemFailures(result delivery.InvokeResult, records []record) (map[sqs.MessageID]bool, error) {
 	if result.MisspelledKey != "" {
 		return nil, fmt.Errorf("the response has the key %q instead of batchItemFailures, so the whole batch has failed", result.MisspelledKey)

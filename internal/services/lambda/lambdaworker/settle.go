@@ -17,10 +17,10 @@ func (b *batch) deleteAll(draining context.Context, receipts []sqs.Receipt) int 
 	})
 }
 
-// deferAll makes messages visible after a delay, without counting their receive.
+// deferAll makes messages visible again after delay, and undoes the increment of their receive counts.
 func (b *batch) deferAll(draining context.Context, receipts []sqs.Receipt, delay time.Duration) {
 	b.settle(draining, receipts, func(chunk []sqs.Receipt) sqs.Command {
-		if delay == 0 && b.poller.node.Machine.Version() >= sqs.ReleaseVersion { // which works after the visibility timeout too
+		if delay == 0 && b.poller.node.Machine.Version() >= sqs.ReleaseVersion { // ReleaseMessages works even after the visibility timeout
 			return sqs.ReleaseMessages{Queue: b.Queue(), Receipts: chunk}
 		}
 		c := sqs.ControlMessages{Queue: b.Queue()}
@@ -31,7 +31,7 @@ func (b *batch) deferAll(draining context.Context, receipts []sqs.Receipt, delay
 	})
 }
 
-// settle executes a command for every ten receipts, and returns for how many receipts it succeeded.
+// settle executes one command per chunk of ten receipts, and returns the number of receipts that succeeded.
 func (b *batch) settle(draining context.Context, receipts []sqs.Receipt, command func([]sqs.Receipt) sqs.Command) int {
 	chunks := slices.Collect(slices.Chunk(receipts, sqs.MaxReceivedMessages))
 	var settled atomic.Int64
@@ -51,8 +51,8 @@ func (b *batch) settle(draining context.Context, receipts []sqs.Receipt, command
 	return int(settled.Load())
 }
 
-// execute returns the errors of the entries of an idempotent command. While the cluster is
-// unavailable it retries, until the deadline or until the node drains.
+// execute runs an idempotent batch command and returns its per-entry errors. While the cluster is unavailable, it
+// retries until the deadline passes or the node drains.
 func (b *batch) execute(draining context.Context, c sqs.Command, deadline sqs.Time) ([]*sqs.Error, error) {
 	node := &b.poller.node
 	for {

@@ -10,23 +10,23 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Stats is what one node knows of the mappings that existed when it last led, and of their functions.
+// Stats holds one node's statistics for the mappings that existed when it was last leader, and for their functions.
 type Stats struct {
-	Mappings  map[string]MappingStats  // by UUID
-	Functions map[string]FunctionStats // by name, without a qualifier
+	Mappings  map[string]MappingStats  // keyed by mapping UUID
+	Functions map[string]FunctionStats // keyed by function name without qualifier
 }
 
 // MappingStats are the statistics of one mapping.
 type MappingStats struct {
-	// These count messages since the node started. Deleted does not include Filtered.
+	// Message counts since the node started. Deleted does not include Filtered.
 	Polled, Filtered, Invoked, Failed, Deleted uint64
 
-	Running     int // calls
-	Concurrency int // the limit in force; 0 while this node does not poll the mapping
+	Running     int // function calls in progress
+	Concurrency int // current limit; 0 while this node does not poll the mapping
 
-	// LastFailure is the outcome of a call, or "response", "receive", "read", "filter" or "settle".
+	// LastFailure is a call outcome (see outcomeNames), or "response", "receive", "read", "filter" or "settle".
 	LastFailure       string
-	LastFailureDetail string // may quote the function's response, and so a message
+	LastFailureDetail string // may quote the function's response, and therefore message content
 	LastFailureAt     sqs.Time
 
 	Stall        Stall // empty while this node does not poll the mapping
@@ -49,7 +49,7 @@ const (
 	failedToReceive  = "receive"
 	failedToRead     = "read"
 	failedToFilter   = "filter"
-	failedToSettle   = "settle" // delete or defer
+	failedToSettle   = "settle" // deleting or deferring messages failed
 )
 
 // FunctionStats are the statistics of the calls that mappings made to one function.
@@ -62,7 +62,7 @@ type FunctionStats struct {
 type CallStats struct {
 	Count   uint64
 	Seconds float64
-	Buckets map[float64]uint64 // cumulative, by upper bound in seconds
+	Buckets map[float64]uint64 // cumulative counts, keyed by upper bound in seconds
 }
 
 var (

@@ -1,5 +1,8 @@
-// Package snsapi is the AWS API of SNS, in the Query protocol. People who open a link in a message
-// get a page in place of XML (pages.go).
+// Package snsapi serves the SNS API over the Query protocol. A person who opens a confirmation or unsubscribe link in a
+// browser gets an HTML page instead of XML (pages.go).
+//
+// Only endpoint normalization is tested here. The tests of httpapi, internal/services and jepsen/conformance cover the
+// rest.
 package snsapi
 
 import (
@@ -10,7 +13,7 @@ import (
 
 type request = awsapi.Request
 
-// Service returns SNS for the list of services.
+// Service returns the SNS API.
 func Service() *awsapi.Service {
 	return &awsapi.Service{
 		Name: "sns", Actions: actions,
@@ -21,7 +24,6 @@ func Service() *awsapi.Service {
 	}
 }
 
-// actions are all actions of SNS.
 var actions = awsapi.Actions("sns", []awsapi.Action{
 	{Name: "AddPermission", Run: addTopicPermission, Rule: onTopic},
 	{Name: "CheckIfPhoneNumberIsOptedOut", Run: checkIfPhoneNumberIsOptedOut, Rule: awsapi.OnAccount, Output: true},
@@ -43,7 +45,7 @@ var actions = awsapi.Actions("sns", []awsapi.Action{
 	{Name: "GetTopicAttributes", Run: getTopicAttributes, Rule: onTopic, Output: true},
 	{Name: "ListEndpointsByPlatformApplication", Run: refusePush, Rule: awsapi.OnAccount, Output: true},
 	{Name: "ListOriginationNumbers", Run: listNothing("PhoneNumbers"), Rule: awsapi.OnAccount, Output: true},
-	{Name: "ListPhoneNumbersOptedOut", Run: listNothing("phoneNumbers"), Rule: awsapi.OnAccount, Output: true}, // AWS spells it so
+	{Name: "ListPhoneNumbersOptedOut", Run: listNothing("phoneNumbers"), Rule: awsapi.OnAccount, Output: true}, // AWS uses lower case for this member
 	{Name: "ListPlatformApplications", Run: listNothing("PlatformApplications"), Rule: awsapi.OnAccount, Output: true},
 	{Name: "ListSMSSandboxPhoneNumbers", Run: listNothing("PhoneNumbers"), Rule: awsapi.OnAccount, Output: true},
 	{Name: "ListSubscriptions", Run: listSubscriptions, Rule: awsapi.OnAccount, Output: true},
@@ -67,8 +69,8 @@ var actions = awsapi.Actions("sns", []awsapi.Action{
 	{Name: "VerifySMSSandboxPhoneNumber", Run: refuseSandbox, Rule: awsapi.OnAccount, Output: true},
 })
 
-// matchQuery recognizes the links in mails, which name neither action nor version. At a queue's
-// URL, the credential scope does not count.
+// matchQuery also matches the links in emails, which have neither Action nor Version. For a request sent to a queue
+// URL, it ignores the credential scope.
 func matchQuery(r *request, m awsapi.Match) awsapi.Match {
 	if m&awsapi.ByScope != 0 && sqsapi.AtQueueURL(r) {
 		m &^= awsapi.ByScope

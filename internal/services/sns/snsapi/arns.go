@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// arnElements is how many parts AWS asks of an ARN.
+// arnElements is the minimum number of colon-separated parts that AWS requires in an ARN.
 const arnElements = 6
 
 // arnParameter reads a parameter that must be an ARN of six parts or more.
@@ -40,7 +40,7 @@ func topicParameter(r *request, name string) (sns.TopicKey, error) {
 	return topic, mayUse(r, topic)
 }
 
-// topicOf reads the ARN of a topic of this region.
+// topicOf parses a topic ARN, and reports whether it is valid and in this cluster's region.
 func topicOf(r *request, text string) (sns.TopicKey, bool) {
 	a, ok := arns.Parse(text)
 	if !ok || a.Service != "sns" || !r.IsOwnRegion(a.Region) || !arns.IsAccountID(a.Account) || a.Resource == "" || strings.Contains(a.Resource, ":") {
@@ -49,9 +49,8 @@ func topicOf(r *request, text string) (sns.TopicKey, bool) {
 	return sns.TopicKey{Account: a.Account, Name: a.Resource}, true
 }
 
-// mayUse refuses who may not do what he asks for with the topic of another
-// account. A topic's policy may allow it. While access is
-// enforced, the action's rule has decided already, here and in mayManage.
+// mayUse rejects a request for another account's topic unless the topic's policy allows it. While access is enforced,
+// mayUse and mayManage check nothing, because the action's rule has already authorized the request.
 func mayUse(r *request, topic sns.TopicKey) error {
 	if r.Enforced() || r.Action.Open || r.Caller.Account == topic.Account || importsSubscription(r) {
 		return nil
@@ -59,8 +58,7 @@ func mayUse(r *request, topic sns.TopicKey) error {
 	return checkPolicy(r, topic)
 }
 
-// subscriptionParameter reads the ARN of a subscription: that of its topic, a
-// colon, and a UUID.
+// subscriptionParameter reads SubscriptionArn, which consists of the topic's ARN, a colon and a UUID.
 func subscriptionParameter(r *request) (sns.TopicKey, sns.SubscriptionID, error) {
 	const name = "SubscriptionArn"
 	text, err := arnParameter(r, name)
@@ -79,14 +77,13 @@ func subscriptionParameter(r *request) (sns.TopicKey, sns.SubscriptionID, error)
 	if !ok {
 		return topic, id, sns.Invalid(sns.ReasonBadParameter, "SubscriptionId")
 	}
-	if r.Action.Open && !r.Caller.Signed { // a link, for which the ID suffices
+	if r.Action.Open && !r.Caller.Signed { // an unsubscribe link: knowing the subscription ID is sufficient
 		return topic, id, nil
 	}
 	return topic, id, mayManage(r, topic, id, text)
 }
 
-// mayManage refuses who may not manage a subscription: neither the topic nor the
-// subscription belongs to his account.
+// mayManage rejects a caller whose account owns neither the topic nor the subscription.
 func mayManage(r *request, topic sns.TopicKey, id sns.SubscriptionID, arn string) error {
 	if r.Enforced() || r.Caller.Account == topic.Account {
 		return nil
@@ -98,21 +95,20 @@ func mayManage(r *request, topic sns.TopicKey, id sns.SubscriptionID, arn string
 	if response, ok := errors.AsType[*sns.Error](err); err != nil && (!ok || response.Code != sns.NotFound) {
 		return err
 	}
-	return notAuthorized(r, arn) // whether there is such a subscription is nobody's business
+	return notAuthorized(r, arn) // do not reveal whether the subscription exists
 }
 
-// notAuthorized is the refusal of a policy (AWS recording of an IAM denial; clients
-// look for "is not authorized to perform").
+// notAuthorized returns the error for a request that a policy does not allow. The text follows an AWS recording of an
+// IAM denial, because clients look for "is not authorized to perform".
 func notAuthorized(r *request, arn string) error {
 	return sns.Refuse(sns.AuthorizationError, sns.ReasonNotAuthorized, r.Caller.ARN(r.Settings.Partition), r.Action.Name, arn)
 }
 
-// importsSubscription reports whether the request brings a subscription, which outlives the
-// permission under which it was made. It counts only while access is open, where the caller
-// could as well sign as the topic's owner.
+// importsSubscription reports whether the request imports a subscription. An import skips the topic's policy, because a
+// subscription outlives the permission under which it was created. This applies only while access is open, when the
+// caller could equally sign as the topic's owner.
 func importsSubscription(r *request) bool {
 	return r.Importing() && r.Caller.Signed && r.Action.Name == "Subscribe"
 }
 
-// topicARN is the Amazon Resource Name of a topic.
 func topicARN(r *request, topic sns.TopicKey) string { return r.Settings.ARNs().Topic(topic) }

@@ -41,7 +41,7 @@ func auditResources(r *request, p awsapi.Parameters, account string) (resources 
 	return resources
 }
 
-// auditedEndpoint is redact.Endpoint with the audit log's word for a hidden value.
+// auditedEndpoint redacts an endpoint like redact.Endpoint, but shows a fully masked value as audit.Hidden.
 func auditedEndpoint(endpoint string) string {
 	if short := redact.Endpoint(endpoint); short != redact.Mask {
 		return short

@@ -22,8 +22,7 @@ func putDataProtectionPolicy(r *request) error {
 	return nil
 }
 
-// logProtection warns of a data protection policy that a topic was given: somebody
-// expects what it says to happen.
+// logProtection warns when a topic is given a data protection policy, because its author expects it to be enforced.
 func logProtection(r *request, topic sns.TopicKey, policy string) {
 	if policy != "" {
 		r.Config.Logger.Warn("data protection policy is stored but not enforced", "account", topic.Account, "topic", topic.Name)

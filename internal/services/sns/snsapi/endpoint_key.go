@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// normalForms returns the values of policy.NormalEndpoints.
+// normalForms returns the normalized spellings of an endpoint, for the condition key policy.NormalEndpoints.
 func normalForms(settings *raftfsm.Settings, protocol sns.Protocol, endpoint string) []string {
 	switch protocol {
 	case sns.SQS:
@@ -60,7 +60,7 @@ func normalizeURL(u *url.URL) string {
 
 var percentEncoded = regexp.MustCompile(`%[[:xdigit:]]{2}`)
 
-// normalizeEscape decodes an unreserved character. Others stay encoded, because %2F does not separate segments.
+// normalizeEscape decodes a percent-encoded unreserved character. Other escapes stay encoded: %2F is not a separator.
 func normalizeEscape(escape string) string {
 	if decoded, err := url.PathUnescape(escape); err == nil && url.QueryEscape(decoded) == decoded {
 		return decoded

@@ -10,14 +10,13 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Codes beside those of package sns.
+// Error codes that only the API returns, in addition to those of package sns.
 const (
 	snsInvalidAction sns.Code = "InvalidAction"
 	snsMissingToken  sns.Code = "MissingAuthenticationToken"
 )
 
-// snsStatuses has the codes whose HTTP status is not 400 (SNS API reference, the
-// errors of each action).
+// snsStatuses lists the error codes whose HTTP status is not 400 (SNS API reference, errors of each action).
 var snsStatuses = map[sns.Code]int{
 	sns.NotFound:                  404,
 	sns.ResourceNotFound:          404,
@@ -44,7 +43,7 @@ func errorMessage(r *request, err awsapi.ServiceError) (string, bool) {
 		r.ObserveQuota(r.Caller.Account, "topics")
 	case e.Code == sns.OverLimit:
 		r.ObserveQuota(e.Args[0], "storage")
-		if e.Reason == sns.ReasonQueueFull && e.Args[0] != r.Caller.Account { // another account's queue is not named
+		if e.Reason == sns.ReasonQueueFull && e.Args[0] != r.Caller.Account { // do not reveal another account's queue name
 			e = sns.Refuse(sns.OverLimit, sns.ReasonForeignQueueFull, r.Caller.Account)
 		}
 	case e.Code == sns.InvalidParameter:
@@ -67,15 +66,13 @@ func appendError(r *request, buf []byte, e awsapi.Error) []byte {
 	return r.AppendQueryError(buf, e, false)
 }
 
-// topicExists returns an error if there is no such topic. AWS reports that before what
-// is wrong with the content of a request.
+// topicExists returns an error if the topic does not exist. AWS reports that before any error in a request's content.
 func topicExists(r *request, topic sns.TopicKey) error {
 	_, err := awsapi.Do[any](r, sns.GetTopicAttributes{Topic: topic})
 	return err
 }
 
-// refuseTo returns the error of a request about a topic, unless the topic does not
-// exist.
+// refuseTo returns the given validation error, unless the topic does not exist, which AWS reports first.
 func refuseTo(r *request, topic sns.TopicKey, refusal error) error {
 	if err := topicExists(r, topic); err != nil {
 		return err

@@ -18,20 +18,20 @@ var pageSource string
 
 var pageTemplate = template.Must(template.New("page").Parse(pageSource))
 
-// webPage is what a person sees who opens a link in a message.
+// webPage is the content of the HTML page shown when a person opens a link in a message.
 type webPage struct {
 	Title  string
 	Text   string
-	Topic  string // ends the sentence of Text
-	Button string // posts to the URL of the page
+	Topic  string // topic name, which completes the sentence in Text
+	Button string // label of a button that POSTs to the page's own URL
 	Detail string
 }
 
 // link is an action that a person can take in a browser.
 type link struct {
 	action    string
-	mailPath  string // where the link in a mail leads
-	parameter string // the ARN that names the topic
+	mailPath  string // URL path of the link in an email
+	parameter string // request parameter whose ARN names the topic
 	ask, done webPage
 }
 
@@ -54,8 +54,8 @@ var links = []link{
 	},
 }
 
-// linkOf returns the link that a person has opened, or nil: a SubscribeURL or UnsubscribeURL in a browser,
-// or the link in a mail, which has no Action. The public URL may have a path of its own in front.
+// linkOf returns the link that the request opens, or nil. That is either a SubscribeURL or UnsubscribeURL opened in a
+// browser, or an email link, which has no Action. Paths match by suffix, as the public URL may add a prefix.
 func linkOf(r *request) *link {
 	if r.In == nil {
 		return nil
@@ -70,14 +70,14 @@ func linkOf(r *request) *link {
 	return nil
 }
 
-// linkActs reports whether the action is taken. A link in a mail acts only by the POST of its
-// button, since scanners open every link; one in an envelope acts at once, as at AWS.
+// linkActs reports whether to perform the link's action. An email link acts only when its button is POSTed, because
+// mail scanners open every link. A link in an SNS envelope acts immediately, as in AWS.
 func linkActs(r *request) bool {
 	_, inEnvelope := r.In.Text("Action")
 	return inEnvelope || r.HTTP.IsPost()
 }
 
-// orPage makes an action respond to a link with a page.
+// orPage wraps an action's handler so that a request from a link gets an HTML page instead of XML.
 func orPage(run func(*request) error) func(*request) error {
 	return func(r *request) error {
 		link := linkOf(r)
@@ -101,7 +101,7 @@ func orPage(run func(*request) error) func(*request) error {
 	}
 }
 
-// refusalPage tells a person what to do about a refusal.
+// refusalPage returns a page that explains an error and what to do about it.
 func refusalPage(e awsapi.Error) webPage {
 	p := webPage{Detail: e.Message}
 	switch {
@@ -115,12 +115,11 @@ func refusalPage(e awsapi.Error) webPage {
 	return p
 }
 
-// appendPage appends a page and sets its headers. Its URL may hold a token, which neither a
-// cache nor another site gets to see.
+// appendPage renders a page and sets its headers, which keep any token in the URL from caches and other sites.
 func appendPage(r *request, buf []byte, p webPage) []byte {
 	body := bytes.NewBuffer(buf)
 	if err := pageTemplate.Execute(body, p); err != nil {
-		panic("snsapi: render page: " + err.Error()) // strings into a buffer
+		panic("snsapi: render page: " + err.Error()) // rendering strings into a buffer cannot fail
 	}
 	response := &r.HTTP.Response
 	response.Header.SetContentType("text/html; charset=utf-8")

@@ -16,8 +16,7 @@ var (
 	topicActions  = wire.List{Query: "ActionName", Member: "member"}
 )
 
-// checkPolicy asks the topic's access policy whether the caller may do what he
-// asks for.
+// checkPolicy returns an error unless the topic's access policy allows the caller to perform the requested action.
 func checkPolicy(r *request, topic sns.TopicKey) error {
 	text, err := topicPolicy(r, topic)
 	if err != nil {
@@ -35,7 +34,7 @@ func checkPolicy(r *request, topic sns.TopicKey) error {
 	return notAuthorized(r, arn)
 }
 
-// topicPolicy returns the access policy that a topic has.
+// topicPolicy returns a topic's access policy, or the default policy if none is stored.
 func topicPolicy(r *request, topic sns.TopicKey) (string, error) {
 	found, err := awsapi.Do[sns.GetTopicAttributesResult](r, sns.GetTopicAttributes{Topic: topic})
 	if err != nil {
@@ -53,7 +52,7 @@ func storedPolicy(attributes []sns.Attribute) string {
 	return ""
 }
 
-// policyOr is the policy, or the default one if there is none.
+// policyOr returns text, or the topic's default policy if text is empty.
 func policyOr(r *request, text string, topic sns.TopicKey) string {
 	if text == "" {
 		return sns.DefaultPolicyIn(r.Settings.ARNs(), topic)
@@ -95,9 +94,8 @@ func removeTopicPermission(r *request) error {
 	return changeTopicPolicy(r, topic, func(old string) (string, *sns.Error) { return policy.RemoveFromTopic(old, label) })
 }
 
-// changeTopicPolicy replaces the topic's policy by what change makes of it. The
-// new one counts only if nobody has changed the old one meanwhile; else it is made
-// again.
+// changeTopicPolicy replaces the topic's policy with the result of change. The write is a compare-and-swap: if the
+// policy was modified concurrently, change is called again with the new policy.
 func changeTopicPolicy(r *request, topic sns.TopicKey, change func(string) (string, *sns.Error)) error {
 	found, err := awsapi.Do[sns.GetTopicAttributesResult](r, sns.GetTopicAttributes{Topic: topic})
 	if err != nil {
@@ -118,7 +116,7 @@ func changeTopicPolicy(r *request, topic sns.TopicKey, change func(string) (stri
 	return sns.Refuse(sns.Throttling, sns.ReasonThrottled)
 }
 
-// checkNewTopicPolicy rejects a policy that AWS would not accept, unless the topic has it already.
+// checkNewTopicPolicy rejects a policy that AWS would not accept, unless the topic already has that policy.
 func checkNewTopicPolicy(r *request, topic sns.TopicKey, text string, creating bool) error {
 	document := policy.ParseStored(text, false)
 	refusal := policy.CheckNewForTopic(text, r.Enforced())
@@ -141,7 +139,7 @@ func checkNewTopicPolicy(r *request, topic sns.TopicKey, text string, creating b
 	return refusal
 }
 
-// importsEmptyPolicy reports whether an import brings a topic policy whose last statement was removed.
+// importsEmptyPolicy reports whether the request imports a topic policy whose last statement was removed.
 func importsEmptyPolicy(r *request, text string) bool {
 	var document struct{ Statement []json.RawMessage }
 	return r.Importing() && json.Unmarshal([]byte(text), &document) == nil && document.Statement != nil && len(document.Statement) == 0

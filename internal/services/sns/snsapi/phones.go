@@ -9,22 +9,21 @@ import (
 )
 
 var (
-	givenSMSAttributes = wire.Map{Query: "attributes", Entry: "entry", Key: "key", Value: "value"} // AWS spells it so
+	givenSMSAttributes = wire.Map{Query: "attributes", Entry: "entry", Key: "key", Value: "value"} // AWS uses lower case for this member
 	askedSMSAttributes = wire.List{Query: "attributes", Member: "member"}
 )
 
-// refusePush answers the actions of mobile push, which Holdfast does not have.
+// refusePush rejects the mobile push actions, which Holdfast does not support.
 func refusePush(r *request) error {
 	return sns.Refuse(snsInvalidAction, sns.ReasonPushUnsupported, r.Action.Name)
 }
 
-// refuseSandbox answers the actions that would change an SMS sandbox.
+// refuseSandbox rejects the actions that would modify an SMS sandbox.
 func refuseSandbox(r *request) error {
 	return sns.Refuse(snsInvalidAction, sns.ReasonSMSUnsupported, r.Action.Name)
 }
 
-// listNothing answers a list of what Holdfast never has any of: inventories ask
-// for them.
+// listNothing returns a handler that responds with an empty list. Inventory tools list resources that Holdfast lacks.
 func listNothing(name string) func(r *request) error {
 	list := wire.List{Query: name, Member: "member"}
 	return func(r *request) error {
@@ -55,8 +54,8 @@ func setSMSAttributes(r *request) error {
 	return err
 }
 
-// getSMSAttributes answers what was set, and the one default that AWS shows (AWS
-// recording test_get_sms_attributes_from_unmodified_region).
+// getSMSAttributes returns the stored attributes, plus the one default that AWS shows (AWS recording
+// test_get_sms_attributes_from_unmodified_region).
 func getSMSAttributes(r *request) error {
 	asked, _ := r.In.Texts(askedSMSAttributes)
 	if err := r.In.Err(); err != nil {
@@ -83,7 +82,7 @@ func getSMSAttributes(r *request) error {
 	return nil
 }
 
-// checkIfPhoneNumberIsOptedOut: nobody is, for no message is sent.
+// checkIfPhoneNumberIsOptedOut always responds false, because Holdfast sends no SMS messages.
 func checkIfPhoneNumberIsOptedOut(r *request) error {
 	if err := phoneParameter(r); err != nil {
 		return err
@@ -94,7 +93,7 @@ func checkIfPhoneNumberIsOptedOut(r *request) error {
 
 func optInPhoneNumber(r *request) error { return phoneParameter(r) }
 
-// phoneParameter checks the phone number of a request.
+// phoneParameter validates the request's phoneNumber parameter.
 func phoneParameter(r *request) error {
 	text, _ := r.In.Text("phoneNumber")
 	if err := r.In.Err(); err != nil {

@@ -16,8 +16,8 @@ func readDraft(r *request, in wire.Input, topic sns.TopicKey, path string, found
 	return draft.Read(in, stamp, path, found.missing)
 }
 
-// publishTarget returns the topic to publish to; false if the message is for a
-// phone, and published already.
+// publishTarget returns the topic to publish to. If the target is a phone number, publishTarget handles the message
+// itself and toTopic is false.
 func publishTarget(r *request) (topic sns.TopicKey, toTopic bool, err error) {
 	var given []string
 	for _, name := range []string{"TopicArn", "TargetArn", "PhoneNumber"} {
@@ -46,7 +46,7 @@ func publishTarget(r *request) (topic sns.TopicKey, toTopic bool, err error) {
 	return topic, true, err
 }
 
-// publishToPhone accepts a text message, which goes to the log and no further.
+// publishToPhone accepts an SMS message and logs that it did. The message is not sent.
 func publishToPhone(r *request) error {
 	phone, _ := r.In.Text("PhoneNumber")
 	if _, ok := sns.PhoneNumber(phone); !ok {
@@ -65,7 +65,7 @@ func publishToPhone(r *request) error {
 	return nil
 }
 
-// faultOf is what is wrong with a message that is published alone.
+// faultOf returns the first validation error of a message that is published singly rather than in a batch.
 func faultOf(r *request, d *draft.Draft, found violations) error {
 	switch {
 	case r.In.Err() != nil:
@@ -89,7 +89,7 @@ func publish(r *request) error {
 	d := readDraft(r, r.In, topic, "", &found)
 	if err := faultOf(r, d, found); err != nil {
 		if len(found) > 0 {
-			return err // the framework looks at nothing else
+			return err // AWS reports API model violations even before a missing topic
 		}
 		return refuseTo(r, topic, err)
 	}

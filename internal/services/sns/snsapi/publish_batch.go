@@ -54,8 +54,8 @@ func publishBatch(r *request) error {
 	return publishDrafts(r, topic, ids, drafts)
 }
 
-// validateEntryIDs checks what fails a batch before the topic is looked at (AWS
-// recordings test_publish_batch_exceptions, test_publish_batch_invalid_entry_id).
+// validateEntryIDs makes the checks that fail a whole batch before the topic is looked up (AWS recordings
+// test_publish_batch_exceptions, test_publish_batch_invalid_entry_id).
 func validateEntryIDs(ids []string) *sns.Error {
 	switch {
 	case len(ids) > sns.MaxBatchEntries:
@@ -76,7 +76,7 @@ func validateEntryIDs(ids []string) *sns.Error {
 	return nil
 }
 
-// publishDrafts publishes those that have not failed, in one command.
+// publishDrafts publishes the entries that passed validation in one command, and writes the response.
 func publishDrafts(r *request, topic sns.TopicKey, ids []string, drafts []*draft.Draft) error {
 	c := sns.PublishBatch{Topic: topic}
 	var contents [][]byte
@@ -104,8 +104,8 @@ func publishDrafts(r *request, topic sns.TopicKey, ids []string, drafts []*draft
 	return nil
 }
 
-// checkFailed checks, in those that have failed and that the state does not see, what
-// fails the batch as a whole.
+// checkFailed checks the entries that failed validation for errors that fail the whole batch. The state machine makes
+// this check for the other entries, but never sees the failed ones.
 func checkFailed(r *request, topic sns.TopicKey, failed []*draft.Draft) error {
 	if len(failed) == 0 {
 		return nil

@@ -10,13 +10,13 @@ import (
 	"holdfast.internal/sns"
 )
 
-// namedTopic is the topic of a parameter, if that is the ARN of one.
+// namedTopic returns the topic that a parameter names, and whether the parameter is a valid topic ARN.
 func namedTopic(r *request, parameter string) (sns.TopicKey, bool) {
 	text, _ := r.In.Text(parameter)
 	return topicOf(r, text)
 }
 
-// useTopic authorizes the topic of a parameter.
+// useTopic authorizes an action on the topic that a parameter names.
 func useTopic(r *request, action, parameter string) error {
 	topic, ok := namedTopic(r, parameter)
 	if !ok {
@@ -28,7 +28,8 @@ func useTopic(r *request, action, parameter string) error {
 func onTopic(r *request, action string) error    { return useTopic(r, action, "TopicArn") }
 func onResource(r *request, action string) error { return useTopic(r, action, "ResourceArn") }
 
-// maySubscribe also rejects a caller who is denied another spelling of the endpoint, or the function that it subscribes.
+// maySubscribe authorizes Subscribe. It also applies a Deny on any equivalent spelling of the endpoint, and on the
+// Lambda function being subscribed.
 func maySubscribe(r *request, action string) error {
 	name, _ := r.In.Text("Protocol")
 	endpoint, _ := r.In.Text("Endpoint")
@@ -40,7 +41,7 @@ func maySubscribe(r *request, action string) error {
 	return awsapi.MayReachFunction(r, endpoint)
 }
 
-// onTarget authorizes one target of a Publish, which refuses to have several.
+// onTarget authorizes Publish for its target. Checking one target suffices, because Publish rejects several.
 func onTarget(r *request, action string) error {
 	if phone, ok := r.In.Text("PhoneNumber"); ok {
 		return r.Authorize(action, &policy.Resource{ARN: phone, Account: r.Caller.Account}, nil)
@@ -80,7 +81,7 @@ func onTopicTagKeys(r *request, action string) error {
 	return onResource(r, action)
 }
 
-// unlessLink lets an unsigned request pass: the token or subscription id in it is its proof.
+// unlessLink applies a rule only to signed requests. An unsigned one is authorized by its token or subscription ID.
 func unlessLink(signed awsapi.Rule) awsapi.Rule {
 	return func(r *request, action string) error {
 		if r.Caller.Signed {
@@ -91,7 +92,7 @@ func unlessLink(signed awsapi.Rule) awsapi.Rule {
 	}
 }
 
-// onConfirmation takes the token for the consent of another account's topic.
+// onConfirmation authorizes ConfirmSubscription. For another account's topic, the token counts as the owner's consent.
 func onConfirmation(r *request, action string) error {
 	topic, ok := namedTopic(r, "TopicArn")
 	if !ok {
@@ -100,7 +101,8 @@ func onConfirmation(r *request, action string) error {
 	return r.AuthorizeResource(action, raftfsm.TopicResource(topic), topic.Account != r.Caller.Account)
 }
 
-// onSubscription authorizes the topic. Of other accounts, only the subscription's owner gets in.
+// onSubscription authorizes an action on a subscription's topic. A caller from another account must own the
+// subscription.
 func onSubscription(r *request, action string) error {
 	text, _ := r.In.Text("SubscriptionArn")
 	i := strings.LastIndexByte(text, ':')
@@ -124,7 +126,8 @@ func authorizeTopic(r *request, action string, topic sns.TopicKey) error {
 	return r.AuthorizeResource(action, raftfsm.TopicResource(topic), false)
 }
 
-// conditionKey has the keys of Subscribe. Other actions ignore these parameters, so there they prove nothing.
+// conditionKey returns the condition keys of Subscribe. Other actions ignore the Protocol and Endpoint parameters, so
+// there the parameters must not satisfy a condition.
 func conditionKey(r *request, key string) (value string) {
 	switch {
 	case r.Action.Name != "Subscribe":

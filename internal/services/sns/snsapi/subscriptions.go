@@ -59,8 +59,8 @@ func subscribe(r *request) error {
 	return nil
 }
 
-// usableFunctions is the setting lambda as far as the caller may use it. A function has no policy
-// and confirms nothing, so while access is enforced it serves the cluster's own account alone.
+// usableFunctions returns the lambda setting, or "" if the caller may not use functions. A function has no policy and
+// does not confirm subscriptions, so while access is enforced, only the cluster's own account may use functions.
 func usableFunctions(r *request) string {
 	if r.Enforced() && (!r.Caller.Signed || r.Caller.Account != r.Settings.Account) {
 		return ""
@@ -72,21 +72,21 @@ func subscriptionARN(r *request, topic sns.TopicKey, id sns.SubscriptionID) stri
 	return string(sns.AppendSubscriptionARN(nil, topicARN(r, topic), id))
 }
 
-// leastToken is how many hexadecimal digits every token has.
+// leastToken is the minimum length of a confirmation token, in hexadecimal digits.
 const leastToken = 64
 
 func newToken() (token sns.Token) {
-	_, _ = rand.Read(token[:]) // never fails
+	_, _ = rand.Read(token[:]) // crypto/rand.Read never fails
 	return token
 }
 
-// isToken reports whether a text has the shape of a token.
+// isToken reports whether text has the format of a confirmation token.
 func isToken(text string) bool {
 	return len(text) >= leastToken && strings.Trim(text, "0123456789abcdef") == ""
 }
 
-// confirmSubscription may come unsigned, from a link. What is no ARN is refused as
-// one of another region is (AWS recordings test_sns_confirm_subscription_wrong_token,
+// confirmSubscription also accepts unsigned requests, which come from links. A malformed ARN gets the same error as an
+// ARN in another region (AWS recordings test_sns_confirm_subscription_wrong_token,
 // test_subscribe_external_http_endpoint).
 func confirmSubscription(r *request) error {
 	token, _ := r.In.Text("Token")
@@ -116,9 +116,9 @@ func confirmSubscription(r *request) error {
 	return nil
 }
 
-// unsubscribe may come unsigned, from a link. Anybody may have opened that, so the
-// endpoint is told, and can restore the subscription. If the subscription disallows links,
-// an unsigned API call can still remove it while access is open.
+// unsubscribe also accepts unsigned requests, which come from links. Because anyone could have opened the link, the
+// endpoint is notified and can restore the subscription. If the subscription disallows links, an unsigned API call can
+// still remove it while access is open.
 func unsubscribe(r *request) error {
 	topic, id, err := subscriptionParameter(r)
 	if err != nil {
@@ -170,7 +170,7 @@ func listSubscriptionsByTopic(r *request) error {
 	return nil
 }
 
-// readPlace reads what a list of subscriptions goes on behind.
+// readPlace decodes NextToken into the position after which a listing of subscriptions resumes.
 func readPlace(r *request, scope string) (sns.SubscriptionPlace, error) {
 	text, err := readToken(r, scope)
 	if err != nil || text == "" {
@@ -189,7 +189,7 @@ func readPlace(r *request, scope string) (sns.SubscriptionPlace, error) {
 	}, nil
 }
 
-// placeText is what readPlace reads.
+// placeText encodes a listing position in the format that readPlace decodes.
 func placeText(p sns.SubscriptionPlace) string {
 	return strings.Join([]string{p.Topic.Account, p.Topic.Name, p.Protocol.String(), p.Subscription.String(), p.Endpoint}, "\x00")
 }
@@ -216,9 +216,9 @@ func writeSubscriptions(r *request, listed *sns.ListSubscriptionsResult, scope s
 	}
 }
 
-// ownSubscription reads a subscription for its owner. The topic's owner may list and remove the
-// subscriptions of other accounts, but not read or set their attributes (SNS API reference,
-// SetSubscriptionAttributes). An operator on the admin port may, since it can act as any account.
+// ownSubscription returns a subscription's attributes if the caller owns it. The topic's owner may list and remove
+// other accounts' subscriptions, but not read or set their attributes (SNS API reference, SetSubscriptionAttributes).
+// An operator on the admin port is exempt, since the operator can act as any account.
 func ownSubscription(r *request, topic sns.TopicKey, id sns.SubscriptionID) (sns.GetSubscriptionAttributesResult, error) {
 	found, err := awsapi.Do[sns.GetSubscriptionAttributesResult](r, sns.GetSubscriptionAttributes{Topic: topic, Subscription: id})
 	operator := r.InProcess() && r.Caller.User == nil

@@ -15,13 +15,13 @@ var (
 	topicTagKeys = wire.List{Query: "TagKeys", Member: "member"}
 )
 
-// The longest key and value of a tag, in characters.
+// The maximum lengths of a tag's key and value, in characters.
 const (
 	maxTagKey   = 128
 	maxTagValue = 256
 )
 
-// readTags reads tags, sorted by key, or what is wrong with them.
+// readTags validates the request's tags and returns them sorted by key.
 func readTags(r *request) ([]sns.Tag, error) {
 	entries, _ := r.In.Structs(topicTags)
 	if len(entries) > sns.MaxTags {
@@ -49,8 +49,8 @@ func readTags(r *request) ([]sns.Tag, error) {
 	return tags, nil
 }
 
-// checkTagCharacters refuses tags with characters that AWS does not allow, unless the topic
-// has them already: programs declare their topics again at every start.
+// checkTagCharacters rejects tags with characters that AWS does not allow, unless the topic already has those tags:
+// applications redeclare their topics at every start.
 func checkTagCharacters(r *request, topic sns.TopicKey, tags []sns.Tag) error {
 	invalid := slices.DeleteFunc(slices.Clone(tags), sns.Tag.Valid)
 	if len(invalid) == 0 || r.Importing() {
@@ -68,7 +68,7 @@ func checkTagCharacters(r *request, topic sns.TopicKey, tags []sns.Tag) error {
 	return nil
 }
 
-// resourceParameter reads the topic that a request about tags or data protection is about.
+// resourceParameter returns the topic that ResourceArn names in a tagging or data protection request.
 func resourceParameter(r *request) (sns.TopicKey, error) {
 	text, err := arnParameter(r, "ResourceArn")
 	if err != nil {

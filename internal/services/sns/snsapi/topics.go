@@ -65,7 +65,7 @@ func asAttributes(pairs []wire.Pair) []sns.Attribute {
 func deleteTopic(r *request) error {
 	topic, err := topicParameter(r, "TopicArn")
 	if response, ok := errors.AsType[*sns.Error](err); ok && response.Code == sns.NotFound {
-		return notAuthorized(r, topicARN(r, topic)) // of somebody else, and without a policy that permits it
+		return notAuthorized(r, topicARN(r, topic)) // another account's topic, and no policy allows deleting it
 	}
 	if err != nil {
 		return err
@@ -96,13 +96,13 @@ func listTopics(r *request) error {
 	return nil
 }
 
-// The lists that a NextToken may be of.
+// Page token scopes. A NextToken is valid only for the listing that issued it.
 const (
 	topicsScope        = "topics"
 	subscriptionsScope = "subscriptions"
 )
 
-// readToken reads what a list goes on behind; empty for the start. Some clients
+// readToken decodes NextToken into the position after which a listing resumes, or "" for the first page. Some clients
 // send an empty token for the first page.
 func readToken(r *request, scope string) (string, error) {
 	token, _ := r.In.Text("NextToken")
@@ -145,7 +145,7 @@ func setTopicAttributes(r *request) error {
 	if err != nil {
 		return err
 	}
-	a, _, err := readAttribute(r) // without a value it is reset, as with an empty one
+	a, _, err := readAttribute(r) // a missing value resets the attribute, like an empty value
 	if err != nil {
 		return err
 	}
@@ -165,8 +165,7 @@ func setTopicAttributes(r *request) error {
 	return err
 }
 
-// readAttribute reads the attribute that a Set action is about, and whether a value
-// was given.
+// readAttribute reads AttributeName and AttributeValue, and reports whether the request has a value.
 func readAttribute(r *request) (a sns.Attribute, given bool, err error) {
 	name, _ := r.In.Text("AttributeName")
 	value, given := r.In.Text("AttributeValue")

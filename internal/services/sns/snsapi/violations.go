@@ -7,8 +7,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// violations are what the framework of AWS finds before the service sees a
-// request.
+// violations collects the API model constraints that a request fails. AWS checks these before any other validation.
 type violations []*sns.Error
 
 func (v *violations) length(path, value string, most int) {
@@ -23,7 +22,7 @@ func (v *violations) notEmpty(path, value string) {
 	}
 }
 
-// missing notes that a member has no value.
+// missing records that a required member is absent.
 func (v *violations) missing(path string) {
 	*v = append(*v, sns.Refuse(sns.ValidationError, sns.ReasonMemberMissing, path))
 }

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// The columns.
+// The column indexes of a topic's metric series.
 const (
 	pending = iota
 	published
@@ -39,7 +39,7 @@ const (
 	namespace = "AWS/SNS"
 )
 
-// Schema describes the series of a topic.
+// Schema describes the metric series of a topic.
 var Schema = &metricstore.Schema{
 	Name: "topics", Dimensions: []string{"TopicName"}, Keep: 500, MaxBytes: 14 << 20,
 	Columns: []metricstore.Column{
@@ -81,8 +81,8 @@ func read(_ context.Context, node metricrecorder.Node) ([]metricstore.Reading, e
 	return Readings(topics, deliveries), nil
 }
 
-// Readings converts the statistics of topics, and of their deliveries to endpoints. The counters
-// of both are replicated and in snapshots.
+// Readings converts the statistics of topics and of their deliveries into metric readings. All of the counters are
+// replicated and included in snapshots.
 func Readings(topics []sns.TopicCensus, deliveries []sns.JobCensus) []metricstore.Reading {
 	byTopic := map[sns.TopicKey][]sns.JobCensus{}
 	for _, d := range deliveries {

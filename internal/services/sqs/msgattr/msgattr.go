@@ -1,5 +1,5 @@
-// Package msgattr presents the system attributes of a received message, so that ReceiveMessage and
-// the leader's workers show the same ones.
+// Package msgattr formats the system attributes of a received message, so that ReceiveMessage and the leader's workers
+// report the same attributes.
 package msgattr
 
 import (
@@ -45,7 +45,7 @@ func Parse(name string) (Set, bool) {
 	return s, ok
 }
 
-// Of returns the attributes that a message of a queue has.
+// Of returns the system attributes that a received message has.
 func Of(queue sqs.QueueKey, m *sqs.Received, c *sqs.Content) Set {
 	s := all
 	if !sqs.IsFIFO(queue.Name) {
@@ -101,10 +101,9 @@ func deduplicationText(m *sqs.Received, c *sqs.Content) string {
 	return c.DeduplicationID
 }
 
-// firstSequence is added to a sequence number, so that it has 20 digits without
-// leading zeros as at AWS. What State counts stays below 2^63.
+// firstSequence is added to sequence numbers so that they have 20 digits and no leading zeros, as in AWS. The sum
+// cannot overflow, because the state machine's counter stays below 2^63.
 const firstSequence = 10_000_000_000_000_000_000
 
-// SequenceNumber formats a sequence number as AWS does: 20 digits, which compare as
-// texts and as numbers.
+// SequenceNumber formats a sequence number as AWS does: 20 digits, so that string and numeric order agree.
 func SequenceNumber(n uint64) string { return strconv.FormatUint(firstSequence+n, 10) }

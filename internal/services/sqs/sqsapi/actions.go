@@ -1,8 +1,10 @@
-// Package sqsapi is the AWS API of SQS, in the JSON and Query protocols: queue URLs, the validation
-// that needs no state, and the documents in attributes.
+// Package sqsapi serves the SQS API over the JSON and Query protocols. It handles queue URLs, stateless validation, and
+// the JSON documents in queue attributes.
 //
-// An action reads all its parameters before it validates any: AWS reports a value of the wrong
-// type first, then a missing queue, then the first rule that was broken.
+// An action reads all its parameters before it validates any, because AWS reports a value of the wrong type first, then
+// a missing queue, then the first validation error.
+//
+// The package has no test files. The tests of httpapi, internal/services and jepsen/conformance cover it.
 package sqsapi
 
 import (
@@ -12,7 +14,7 @@ import (
 
 type request = awsapi.Request
 
-// Service returns SQS for the list of services.
+// Service returns the SQS API.
 func Service() *awsapi.Service {
 	return &awsapi.Service{
 		Name: "sqs", Actions: actions,
@@ -24,7 +26,6 @@ func Service() *awsapi.Service {
 	}
 }
 
-// actions are all actions of SQS.
 var actions = awsapi.Actions("sqs", []awsapi.Action{
 	{Name: "AddPermission", Run: addPermission, Rule: onQueue},
 	{Name: "CancelMessageMoveTask", Run: cancelMessageMoveTask, Rule: onTaskHandle, Output: true},
@@ -51,7 +52,7 @@ var actions = awsapi.Actions("sqs", []awsapi.Action{
 	{Name: "UntagQueue", Run: untagQueue, Rule: onQueueTagKeys},
 })
 
-// queryAction does not serve the actions that are about no queue at a queue's URL.
+// queryAction returns a Query request's action. CreateQueue and ListQueues are rejected when sent to a queue URL.
 func queryAction(r *request) (*awsapi.Action, error) {
 	name, ok := r.In.Text("Action")
 	if !ok {

@@ -6,10 +6,10 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// queueARN is the Amazon Resource Name of a queue. A cluster is one region.
+// queueARN returns a queue's ARN in the cluster's only region.
 func queueARN(r *request, queue sqs.QueueKey) string { return r.Settings.ARNs().Queue(queue) }
 
-// parseARN is arns.Parse for the parameters of SQS, in which no part may be empty.
+// parseARN is like arns.Parse, but rejects an ARN with an empty part, as SQS parameters require.
 func parseARN(text string) (arns.ARN, bool) {
 	a, ok := arns.Parse(text)
 	if !ok || !awsapi.IsLabel(a.Partition) || a.Service == "" || !awsapi.IsLabel(a.Region) || a.Account == "" || a.Resource == "" {

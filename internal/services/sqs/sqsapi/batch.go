@@ -11,16 +11,15 @@ import (
 
 var failedEntries = wire.List{JSON: "Failed", Query: "BatchResultErrorEntry"}
 
-// batch is what the four batch actions have in common: entries with an id each,
-// of which each one succeeds or fails by itself.
+// batch holds the entries of a batch action. Each entry has an ID, and succeeds or fails independently.
 type batch struct {
 	list    wire.List
 	given   bool
 	entries []wire.Input
 	ids     []string
 	noID    int          // index of the first entry without an id; negative if there is none
-	errors  []*sqs.Error // of each entry; nil is success
-	handles []string     // of each entry, if the action has receipt handles
+	errors  []*sqs.Error // error of each entry; nil means success
+	handles []string     // receipt handle of each entry; nil if the action takes none
 }
 
 // readBatch reads the entries and their ids.
@@ -39,7 +38,7 @@ func readBatch(r *request, list wire.List) batch {
 	return b
 }
 
-// validateBatch checks what fails a batch as a whole, in the order of AWS.
+// validateBatch makes the checks that fail a whole batch, in the same order as AWS.
 func validateBatch(r *request, queue sqs.QueueKey, b *batch) error {
 	err := b.validate(r.IsQuery())
 	if err == nil {
@@ -48,8 +47,8 @@ func validateBatch(r *request, queue sqs.QueueKey, b *batch) error {
 	return invalidFor(r, queue, err)
 }
 
-// validate knows no missing list in Query, where no entries are an empty list (so
-// AWS answered SDKs that spoke Query, aws-sdk-php issue 630).
+// validate checks the number and IDs of the entries. In the Query protocol, a missing list counts as an empty list,
+// which is how AWS responded to SDKs that used Query (aws-sdk-php issue 630).
 func (b *batch) validate(query bool) *sqs.Error {
 	if !b.given && !query {
 		return sqs.MissingParameterError(b.list.JSON)
@@ -63,14 +62,13 @@ func (b *batch) validate(query bool) *sqs.Error {
 	return sqs.ValidateBatchIDs(b.ids)
 }
 
-// missing is the error of the entry at index i without a member.
+// missing returns the error for a required member that entry i lacks.
 func (b *batch) missing(i int, member string) *sqs.Error {
 	return sqs.MissingParameterError(fmt.Sprintf("%s.%d.%s", b.list.Query, i+1, member))
 }
 
-// spread calls each with the index of every entry that has not failed yet and
-// the number of its result, of which there must be so many. It returns the
-// numbers by index.
+// spread matches a command's results to the entries that have not failed yet. It calls each(i, n) for entry i and
+// result n, and returns n indexed by i. It panics unless there is exactly one result per such entry.
 func (b *batch) spread(results int, each func(i, n int)) []int {
 	numbers := make([]int, len(b.entries))
 	n := 0
@@ -88,8 +86,8 @@ func (b *batch) spread(results int, each func(i, n int)) []int {
 	return numbers
 }
 
-// respondWithFailures answers a batch of which no entry came as far as the state,
-// which must then be asked whether there is such a queue.
+// respondWithFailures responds to a batch in which every entry failed validation. No command was proposed, so it first
+// checks that the queue exists.
 func respondWithFailures(r *request, queue sqs.QueueKey, b *batch) error {
 	if _, err := awsapi.Do[any](r, sqs.GetQueueUrl{Queue: queue}); err != nil {
 		return err
@@ -98,9 +96,8 @@ func respondWithFailures(r *request, queue sqs.QueueKey, b *batch) error {
 	return nil
 }
 
-// writeBatch answers a batch: the entries that succeeded and those that failed,
-// each in the order of the request. more, if there is one, adds to the entry at
-// an index.
+// writeBatch writes a batch response: the successful and the failed entries, each in request order. If more is not nil,
+// it is called to write additional members of successful entry i.
 func writeBatch(r *request, b *batch, successful wire.List, more func(i int)) {
 	failures := 0
 	for _, err := range b.errors {

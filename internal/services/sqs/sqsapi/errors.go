@@ -13,8 +13,8 @@ import (
 
 const codeAccessDenied sqs.Code = "AccessDeniedException"
 
-// errorShapes has the codes of sqs.Error (Smithy model of SQS; status codes
-// also from recordings: the SQS API reference says 400 for some that are not).
+// errorShapes maps sqs.Error codes to API errors, following the SQS Smithy model. HTTP statuses also come from AWS
+// recordings, because the SQS API reference wrongly lists 400 for some errors.
 var errorShapes = map[sqs.Code]awsapi.Error{
 	sqs.QueueDoesNotExist:            modeled("QueueDoesNotExist", "AWS.SimpleQueueService.NonExistentQueue", 400),
 	sqs.QueueDeletedRecently:         modeled("QueueDeletedRecently", "AWS.SimpleQueueService.QueueDeletedRecently", 400),
@@ -59,7 +59,7 @@ func generic(local, query string, status int) awsapi.Error {
 	return awsapi.Error{Type: awsapi.GenericTypes + local, Code: query, Status: status}
 }
 
-// shapeOf returns the shape of a code; of one that is not in the table, that of InternalFailure.
+// shapeOf returns the API error for a code, or InternalFailure if the code is not in errorShapes.
 func shapeOf(code sqs.Code) awsapi.Error {
 	return cmp.Or(errorShapes[code], errorShapes[sqs.InternalFailure])
 }
@@ -74,7 +74,7 @@ func errorMessage(r *request, err awsapi.ServiceError) (string, bool) {
 		r.ObserveQuota(r.Caller.Account, "queues")
 	case sqs.ReasonQueueFull, sqs.ReasonAccountFull:
 		r.ObserveQuota(e.Args[0], "storage")
-	case sqs.ReasonRedriveNotAllowed: // the foreign ARN is in the RedriveAllowPolicy that the client set earlier
+	case sqs.ReasonRedriveNotAllowed: // the cause may be another region's ARN in a stored RedriveAllowPolicy
 		r.NoteSignedRegion()
 	}
 	var call words.Call
@@ -98,7 +98,7 @@ func deny(r *request, d awsapi.Denial) error {
 	return awsapi.AccessDenied.With(d.Message(strings.ToLower(d.Action)))
 }
 
-// accessDenied refuses to tell an account about the queues of another.
+// accessDenied returns an access error that reveals nothing about another account's queues.
 func accessDenied(r *request) *sqs.Error {
 	return sqs.Refuse(codeAccessDenied, sqs.ReasonAccessDenied, r.BaseURL())
 }

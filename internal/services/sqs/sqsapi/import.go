@@ -9,14 +9,14 @@ import (
 )
 
 const (
-	// EnvelopeMargin is more than an SNS envelope has beside its message and attributes, in bytes.
+	// EnvelopeMargin is an upper bound on the bytes that an SNS envelope adds to its message and attributes.
 	EnvelopeMargin = 128 << 10
-	// maxImportedSize bounds an imported batch. An envelope escapes a control character in six bytes.
+	// maxImportedSize limits an imported batch. In an SNS envelope, a control character takes six bytes to escape.
 	maxImportedSize = 6*sns.MaxLargeMessageSize + EnvelopeMargin
 )
 
-// onSendBatch is the rule of SendMessageBatch. An import is not bound by the queue's
-// MaximumMessageSize, so it needs the permission to change that.
+// onSendBatch authorizes SendMessageBatch. An import bypasses the queue's MaximumMessageSize, so it also needs
+// permission to change that attribute.
 func onSendBatch(r *request, action string) error {
 	if err := onQueue(r, action); err != nil || !r.Importing() {
 		return err
@@ -24,7 +24,7 @@ func onSendBatch(r *request, action string) error {
 	return onQueue(r, "sqs:SetQueueAttributes")
 }
 
-// validateImportedAttributes also accepts the attributes that a raw delivery of a topic brings.
+// validateImportedAttributes validates message attributes, but also accepts those that an SNS raw delivery can carry.
 func validateImportedAttributes(attributes []sqs.MessageAttribute) *sqs.Error {
 	if len(attributes) > sqs.MaxMessageAttributes {
 		return sqs.ValidateMessageAttributes(attributes)
@@ -40,8 +40,8 @@ func validateImportedAttributes(attributes []sqs.MessageAttribute) *sqs.Error {
 	return nil
 }
 
-// exemptFromSizeLimit has no entry count more than the queue takes. Topic deliveries and dead letters
-// are not bound by that limit either.
+// exemptFromSizeLimit caps each entry's recorded size at the queue's MaximumMessageSize, so that the state machine
+// accepts oversized imports. Topic deliveries and dead letters are exempt from that limit too.
 func exemptFromSizeLimit(r *request, c sqs.SendMessageBatch) error {
 	limit, err := sizeLimit(r, c.Queue)
 	for i := range c.Entries {
@@ -50,13 +50,13 @@ func exemptFromSizeLimit(r *request, c sqs.SendMessageBatch) error {
 	return err
 }
 
-// importsRedrivePolicy reports whether a SetQueueAttributes is for importRedrivePolicy.
+// importsRedrivePolicy reports whether a SetQueueAttributes request is an import that sets only a RedrivePolicy.
 func importsRedrivePolicy(r *request, attributes []sqs.Attribute) bool {
 	return r.Importing() && r.Settings.Version >= raftfsm.ImportVersion && len(attributes) == 1 && attributes[0].Redrive != nil
 }
 
-// importRedrivePolicy sets a policy whose dead-letter queue need not exist. That queue has no
-// RedriveAllowPolicy to ask, so the caller must be allowed to create it.
+// importRedrivePolicy sets a RedrivePolicy whose dead-letter queue need not exist. A missing queue has no
+// RedriveAllowPolicy to check, so the caller must be allowed to create that queue instead.
 func importRedrivePolicy(r *request, queue sqs.QueueKey, policy sqs.Attribute) error {
 	if r.Enforced() {
 		if err := authorizeQueue(r, "sqs:CreateQueue", policy.Redrive.Target); err != nil {

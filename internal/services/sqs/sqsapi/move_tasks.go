@@ -98,7 +98,7 @@ func listMessageMoveTasks(r *request) error {
 	return nil
 }
 
-// taskStatuses are the texts of AWS.
+// taskStatuses maps move task statuses to their names in the AWS API.
 var taskStatuses = map[sqs.MoveTaskStatus]string{
 	sqs.TaskRunning:    "RUNNING",
 	sqs.TaskCompleted:  "COMPLETED",
@@ -107,7 +107,7 @@ var taskStatuses = map[sqs.MoveTaskStatus]string{
 	sqs.TaskFailed:     "FAILED",
 }
 
-// writeTask answers one task. It has a handle only while it can be cancelled (AWS
+// writeTask writes one move task to the response. TaskHandle is included only while the task can be canceled (AWS
 // recordings test_basic_move_task_workflow, test_move_task_cancel).
 func writeTask(r *request, t *sqs.MoveTask, source string) {
 	r.Out.OpenStruct(moveTasks)
@@ -131,8 +131,8 @@ func writeTask(r *request, t *sqs.MoveTask, source string) {
 	r.Out.CloseStruct(moveTasks)
 }
 
-// failureReason is the code that the failing step would have been answered with
-// (AWS recording test_move_task_delete_destination_queue_while_running).
+// failureReason returns a failed task's FailureReason, which is the API error code of the step that failed (AWS
+// recording test_move_task_delete_destination_queue_while_running).
 func failureReason(code sqs.Code) string {
 	if shape, ok := errorShapes[code]; ok {
 		return shape.Code
@@ -140,8 +140,7 @@ func failureReason(code sqs.Code) string {
 	return string(code)
 }
 
-// taskQueue returns the queue that an ARN of a move task names; the key is zero
-// if it can be no queue of the caller.
+// taskQueue parses a move task's source or destination ARN. The key is zero if the caller cannot own that queue.
 func taskQueue(r *request, parameter, text string) (sqs.QueueKey, *sqs.Error) {
 	if text == "" && parameter == "SourceArn" {
 		return sqs.QueueKey{}, sqs.MissingParameterError(parameter)
@@ -152,11 +151,10 @@ func taskQueue(r *request, parameter, text string) (sqs.QueueKey, *sqs.Error) {
 	return ownQueue(r, text), nil
 }
 
-// ownQueue returns the queue that an ARN names; the key is zero if it can be no
-// queue of the caller.
+// ownQueue returns the queue that an ARN names, or the zero key if it is not in the caller's account and region.
 func ownQueue(r *request, text string) sqs.QueueKey { return own(r, queueOf(r, text)) }
 
-// queueOf reads the ARN of a queue of this region; the key is zero if it is none.
+// queueOf parses a queue ARN. It returns the zero key if the ARN is invalid or in another region.
 func queueOf(r *request, text string) sqs.QueueKey {
 	a, ok := parseARN(text)
 	key := sqs.QueueKey{Account: a.Account, Name: a.Resource}
@@ -166,7 +164,7 @@ func queueOf(r *request, text string) sqs.QueueKey {
 	return key
 }
 
-// doTask is Do for a command about the move tasks of a queue, if it can be one.
+// doTask executes a move task command. If source is the zero key, it fails without executing the command.
 func doTask[R any](r *request, source sqs.QueueKey, c sqs.Command) (result R, err error) {
 	if source.Name == "" {
 		return result, sqs.NoTaskSource()
@@ -174,18 +172,17 @@ func doTask[R any](r *request, source sqs.QueueKey, c sqs.Command) (result R, er
 	return awsapi.Do[R](r, c)
 }
 
-// taskHandle is what a client knows a move task by (AWS recording
+// taskHandle returns a move task's TaskHandle, which is base64-encoded JSON as in AWS (AWS recording
 // test_cancel_with_invalid_task_id_in_task_handle).
 func taskHandle(task sqs.TaskID, source string) string {
 	text := append([]byte(nil), `{"taskId":"`...)
 	text = wire.AppendUUID(text, task)
 	text = append(text, `","sourceArn":`...)
-	quoted, _ := json.Marshal(source) // a text never fails
+	quoted, _ := json.Marshal(source) // marshaling a string cannot fail
 	return base64.StdEncoding.EncodeToString(append(append(text, quoted...), '}'))
 }
 
-// parseTaskHandle reads a handle of a move task. An id that is no UUID names no
-// task: it is zero.
+// parseTaskHandle decodes a TaskHandle. A taskId that is not a UUID yields the zero ID, which matches no task.
 func parseTaskHandle(handle string) (task sqs.TaskID, source string, ok bool) {
 	if len(handle) > maxDocumentSize {
 		return task, "", false

@@ -8,9 +8,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// checkNewQueuePolicy refuses a Policy among the attributes that AWS would not take, unless the
-// queue has it already: programs declare their queues again at every start. An import may
-// bring such a policy from an older release.
+// checkNewQueuePolicy rejects a Policy attribute that AWS would not accept, unless the queue already has that policy:
+// applications redeclare their queues at every start. An import may carry such a policy from an older release.
 func checkNewQueuePolicy(r *request, queue sqs.QueueKey, attributes []sqs.Attribute, creating bool) error {
 	text := queuePolicy(attributes)
 	if text == "" {
@@ -38,7 +37,7 @@ func checkNewQueuePolicy(r *request, queue sqs.QueueKey, attributes []sqs.Attrib
 	return nil
 }
 
-// queuePolicy is the Policy among the attributes; empty if there is none.
+// queuePolicy returns the value of the Policy attribute, or "" if there is none.
 func queuePolicy(attributes []sqs.Attribute) string {
 	for _, a := range attributes {
 		if a.Name == sqs.Policy {

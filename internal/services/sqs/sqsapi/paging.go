@@ -5,11 +5,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// page is what a request says about which part of a list it wants.
+// page holds the pagination parameters of a list request.
 type page struct {
 	size    int64
-	limited bool   // the size was given
-	token   string // empty: the first page; clients that go round a loop begin so
+	limited bool   // the request has MaxResults
+	token   string // NextToken; clients that paginate in a loop send "" for the first page
 }
 
 func readPage(r *request) (p page) {
@@ -18,7 +18,7 @@ func readPage(r *request) (p page) {
 	return p
 }
 
-// limit returns how many names the page may have.
+// limit returns the maximum number of names on the page.
 func (p page) limit() int {
 	if !p.limited {
 		return sqs.MaxPageSize
@@ -26,8 +26,8 @@ func (p page) limit() int {
 	return int(p.size)
 }
 
-// after checks the page and returns what it begins after; empty for the start.
-// scope is what must be the same on all pages of a list.
+// after validates the parameters and returns the name after which the page starts, or "" for the first page. scope ties
+// a token to one listing, and must be the same for all of its pages.
 func (p page) after(scope string) (string, *sqs.Error) {
 	if p.limited && (p.size < 1 || p.size > sqs.MaxPageSize) {
 		return "", sqs.Invalid(sqs.ReasonMaxResultsRange)

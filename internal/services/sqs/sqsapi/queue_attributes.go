@@ -13,8 +13,8 @@ import (
 
 var attributeNames = wire.List{JSON: "AttributeNames", Query: "AttributeName"}
 
-// parseAttributes checks the attributes of a CreateQueue or SetQueueAttributes
-// and makes them canonical, sorted by name.
+// parseAttributes validates the attributes of a CreateQueue or SetQueueAttributes request, and returns them in
+// canonical form, sorted by name.
 func parseAttributes(r *request, queue sqs.QueueKey, pairs []wire.Pair) ([]sqs.Attribute, *sqs.Error) {
 	fifo := sqs.IsFIFO(queue.Name)
 	for _, p := range pairs {
@@ -37,7 +37,7 @@ func parseAttributes(r *request, queue sqs.QueueKey, pairs []wire.Pair) ([]sqs.A
 	return attributes, nil
 }
 
-// parseAttribute makes one attribute of a name that the queue may have.
+// parseAttribute validates and canonicalizes one attribute's value. The caller has already validated the name.
 func parseAttribute(r *request, queue sqs.QueueKey, name sqs.AttributeName, text string) (sqs.Attribute, *sqs.Error) {
 	if !sqs.IsDocument(name) {
 		value, err := sqs.CanonicalValue(name, text)
@@ -110,8 +110,7 @@ func getQueueAttributes(r *request) error {
 	return nil
 }
 
-// writeAttributes answers those attributes that were asked for and have a
-// value; without any, there is no member for them.
+// writeAttributes writes the requested attributes that have a value. If there are none, it omits the whole map.
 func writeAttributes(r *request, queue sqs.QueueKey, names []string, found *sqs.GetQueueAttributesResult) {
 	all, open := slices.Contains(names, "All"), false
 	wants := func(name sqs.AttributeName) bool {
@@ -157,7 +156,7 @@ func swapsPolicy(r *request, attributes []sqs.Attribute) bool {
 		len(r.HTTP.Request.Header.Peek(awsclient.IfPolicyHeader)) > 0
 }
 
-// swapPolicy sets the policy only if the queue still has the one that the caller has read.
+// swapPolicy sets the policy only if the queue's current policy matches the digest that the caller sent.
 func swapPolicy(r *request, queue sqs.QueueKey, text string) error {
 	expected := string(r.HTTP.Request.Header.Peek(awsclient.IfPolicyHeader))
 	return changePolicy(r, queue, func(old string) (string, *sqs.Error) {

@@ -13,7 +13,7 @@ import (
 
 var (
 	attributesMap = wire.Map{JSON: "Attributes", Query: "Attribute", Key: "Name", Value: "Value"}
-	createTagsMap = wire.Map{JSON: "tags", Query: "Tag", Key: "Key", Value: "Value"} // AWS spells it so
+	createTagsMap = wire.Map{JSON: "tags", Query: "Tag", Key: "Key", Value: "Value"} // AWS uses lower case for this JSON member
 )
 
 func createQueue(r *request) error {
@@ -51,9 +51,8 @@ func createQueue(r *request) error {
 	return nil
 }
 
-// takeEqualPolicy replaces the Policy among the attributes of a CreateQueue by that
-// of the queue, if there is one and the two are equal as JSON: the state compares
-// texts, and members may be in another order.
+// takeEqualPolicy replaces a CreateQueue's Policy attribute with the existing queue's policy, if the two are equal as
+// JSON. The state machine compares policies as strings, so a different member order would be a conflict.
 func takeEqualPolicy(r *request, queue sqs.QueueKey, attributes []sqs.Attribute) error {
 	i := slices.IndexFunc(attributes, func(a sqs.Attribute) bool { return a.Name == sqs.Policy && a.Value != "" })
 	if i < 0 {
@@ -75,8 +74,7 @@ func noQueueName() *sqs.Error {
 	return sqs.Invalid(sqs.ReasonNoQueueName)
 }
 
-// wantsFIFO reports whether the attributes of a CreateQueue ask for a FIFO
-// queue.
+// wantsFIFO reports whether the attributes of a CreateQueue request set FifoQueue to true.
 func wantsFIFO(pairs []wire.Pair) bool {
 	for _, p := range pairs {
 		if p.Key == string(sqs.FifoQueue) {

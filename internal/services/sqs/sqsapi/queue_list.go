@@ -10,7 +10,7 @@ import (
 
 var (
 	queueURLs       = wire.List{JSON: "QueueUrls", Query: "QueueUrl"}
-	sourceQueueURLs = wire.List{JSON: "queueUrls", Query: "QueueUrl"} // AWS spells it so
+	sourceQueueURLs = wire.List{JSON: "queueUrls", Query: "QueueUrl"} // AWS starts this JSON member in lower case
 )
 
 func listQueues(r *request) error {

@@ -44,9 +44,8 @@ func removePermission(r *request) error {
 	return changePolicy(r, queue, func(old string) (string, *sqs.Error) { return policy.RemoveFromQueue(old, label) })
 }
 
-// changePolicy replaces the queue's policy by what change makes of it. The new
-// one counts only if nobody has changed the old one meanwhile; else it is made
-// again.
+// changePolicy replaces the queue's policy with the result of change. The write is a compare-and-swap: if the policy
+// was modified concurrently, change is called again with the new policy.
 func changePolicy(r *request, queue sqs.QueueKey, change func(string) (string, *sqs.Error)) error {
 	found, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if err != nil {

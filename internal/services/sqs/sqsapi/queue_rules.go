@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// useQueue authorizes the queue that a request is about; the zero key if it names none.
+// useQueue authorizes an action on a queue. queue is the zero key if the request names no valid queue.
 func useQueue(r *request, action string, queue sqs.QueueKey) error {
 	if queue.Name == "" {
 		return awsapi.OnNothing(r, action)
@@ -57,7 +57,7 @@ func onQueueTags(r *request, action string) error {
 	return onQueue(r, action)
 }
 
-// noteQueueTags rejects invalid tags before any policy sees them.
+// noteQueueTags validates a request's tags, and then makes them available to policy conditions.
 func noteQueueTags(r *request, action string, queue sqs.QueueKey, tags []wire.Pair) error {
 	if invalid := sqs.ValidateTags(queue.Name, asTags(tags)); invalid != nil {
 		return cmp.Or(awsapi.OnNothing(r, action), error(invalid))
@@ -83,7 +83,7 @@ func onTaskHandle(r *request, action string) error {
 	return useQueue(r, action, queueOf(r, source))
 }
 
-// onNewTask asks for all that the caller would need to move the messages itself.
+// onNewTask authorizes StartMessageMoveTask. The caller needs every permission required to move the messages by hand.
 func onNewTask(r *request, action string) error {
 	for _, needed := range []string{action, "sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"} {
 		if err := onTaskSource(r, needed); err != nil || !r.Allowed() {
@@ -107,9 +107,9 @@ func taskDestinations(r *request) ([]sqs.QueueKey, error) {
 		if queue := queueOf(r, text); queue.Name != "" {
 			return []sqs.QueueKey{queue}, nil
 		}
-		return nil, nil // no task will start
+		return nil, nil // the ARN is invalid, so no task will start
 	}
-	if err := r.State.Sync(r.Context()); err != nil { // no premise covers the origins
+	if err := r.State.Sync(r.Context()); err != nil { // the command's preconditions do not detect a stale result of Origins
 		return nil, err
 	}
 	return r.State.Origins(requestQueue(r)), nil

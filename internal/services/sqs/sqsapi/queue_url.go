@@ -8,8 +8,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// requestQueue returns the queue that a request is about. The name is empty if none can be meant
-// that the caller may use.
+// requestQueue returns the queue that a request targets, or the zero key if it names none that the caller may use.
 func requestQueue(r *request) sqs.QueueKey {
 	if r.Enforced() {
 		key := r.Resource()
@@ -35,7 +34,7 @@ func namedQueue(r *request) sqs.QueueKey {
 	return key
 }
 
-// pathQueue returns the queue whose URL a Query request was sent to; the zero key if there is none.
+// pathQueue returns the queue whose URL a Query request was sent to, or the zero key if there is none.
 func pathQueue(r *request) (key sqs.QueueKey) {
 	if r.IsQuery() {
 		key, _ = parseQueuePath(string(r.HTTP.URI().PathOriginal()))
@@ -46,8 +45,8 @@ func pathQueue(r *request) (key sqs.QueueKey) {
 // AtQueueURL reports whether a Query request was sent to the URL of a queue.
 func AtQueueURL(r *request) bool { return pathQueue(r).Name != "" }
 
-// own returns key if it is one of the caller's, and the zero key otherwise: the
-// queues of others do not exist for him.
+// own returns key if the queue is in the caller's account. Otherwise it returns the zero key, so that other accounts'
+// queues appear not to exist.
 func own(r *request, key sqs.QueueKey) sqs.QueueKey {
 	if key.Account != r.Caller.Account {
 		return sqs.QueueKey{}
@@ -55,9 +54,8 @@ func own(r *request, key sqs.QueueKey) sqs.QueueKey {
 	return key
 }
 
-// parseQueueURL reads the last two parts of a URL's path: account and name. As
-// with AWS, scheme and host do not count, and a bare name will do; its account
-// is empty.
+// parseQueueURL reads the account and queue name from the last two segments of a URL's path. As in AWS, the scheme and
+// host are ignored, and a bare queue name is accepted, in which case the account is empty.
 func parseQueueURL(text string) (sqs.QueueKey, bool) {
 	if scheme, rest, ok := strings.Cut(text, "://"); ok && !strings.Contains(scheme, "/") {
 		_, path, _ := strings.Cut(rest, "/")
@@ -69,7 +67,7 @@ func parseQueueURL(text string) (sqs.QueueKey, bool) {
 	return parseQueuePath(text)
 }
 
-// parseQueuePath is parseQueueURL for the path alone.
+// parseQueuePath reads the account and queue name from the last two segments of a URL path.
 func parseQueuePath(path string) (sqs.QueueKey, bool) {
 	path = strings.TrimSuffix(path, "/")
 	slash := strings.LastIndexByte(path, '/')
@@ -84,7 +82,7 @@ func parseQueuePath(path string) (sqs.QueueKey, bool) {
 	return sqs.QueueKey{Account: account, Name: name}, true
 }
 
-// queueURL is the URL of a queue, as the client that asks can reach it.
+// queueURL returns a queue's URL, using the address at which the requesting client reaches the API.
 func queueURL(r *request, key sqs.QueueKey) string {
 	return r.BaseURL() + "/" + key.Account + "/" + key.Name
 }
@@ -115,8 +113,8 @@ func getQueueURL(r *request) error {
 	return nil
 }
 
-// checkRead ends the reading of a request: it returns the first type error, or, for
-// a queue that cannot exist, that it does not.
+// checkRead is called after all parameters have been read. It returns the first type error, or else QueueDoesNotExist
+// if the request names no valid queue.
 func checkRead(r *request, queue sqs.QueueKey) error {
 	if err := r.In.Err(); err != nil {
 		return awsapi.Malformed(err)
@@ -127,8 +125,7 @@ func checkRead(r *request, queue sqs.QueueKey) error {
 	return nil
 }
 
-// invalidFor answers err, which is about a parameter, unless the queue does not
-// exist, which AWS reports first.
+// invalidFor returns the parameter error err, unless the queue does not exist, which AWS reports first.
 func invalidFor(r *request, queue sqs.QueueKey, err *sqs.Error) error {
 	if _, missing := awsapi.Do[any](r, sqs.GetQueueUrl{Queue: queue}); missing != nil {
 		return missing

@@ -17,7 +17,7 @@ var (
 
 const maxVisibility = int64(sqs.MaxVisibilityTimeout / time.Second)
 
-// parseHandle checks a receipt handle.
+// parseHandle validates and decodes a receipt handle.
 func parseHandle(r *request, handle string) (sqs.Receipt, *sqs.Error) {
 	if handle == "" {
 		return sqs.Receipt{}, sqs.MissingParameterError("ReceiptHandle")
@@ -63,7 +63,7 @@ func changeMessageVisibility(r *request) error {
 	return settle(r, visibilityCommand(queue, entry))
 }
 
-// settle carries out a command about one handle.
+// settle executes a batch command that has a single receipt handle, and returns that entry's error.
 func settle(r *request, c sqs.Command) error {
 	result, err := awsapi.Do[sqs.BatchResult](r, c)
 	if err != nil {
@@ -134,8 +134,8 @@ func changeMessageVisibilityBatch(r *request) error {
 	return settleBatch(r, &b, visibilityCommand(queue, entries...), len(entries), changedEntries)
 }
 
-// settleBatch carries out a command about the handles that were right, count of
-// them, and answers for all.
+// settleBatch executes c, which holds the count entries that passed validation, and writes the response for all
+// entries.
 func settleBatch(r *request, b *batch, c sqs.Command, count int, successful wire.List) error {
 	if count == 0 {
 		return respondWithFailures(r, c.Target(), b)

@@ -20,12 +20,12 @@ var (
 
 const maxWait = int64(sqs.MaxWaitTime / time.Second)
 
-// receive is a ReceiveMessage as it was read.
+// receive holds the unvalidated parameters of a ReceiveMessage request.
 type receive struct {
 	most, timeout, wait         int64
 	hasMost, hasTimeout, waited bool
 	attempt                     string
-	tried                       bool // an attempt id was given
+	tried                       bool // the request has a ReceiveRequestAttemptId
 	systemNames, otherNames     []string
 	filter                      []string
 }
@@ -38,16 +38,15 @@ func readReceive(r *request) (c receive) {
 	c.otherNames, _ = r.In.Texts(attributeNames)
 	c.systemNames, _ = r.In.Texts(systemAttributeNames)
 	if r.IsQuery() && len(c.otherNames) > 0 {
-		// The newer list is no part of this protocol; it counts only where the
-		// older one is not there (AWS recording
-		// test_message_system_attribute_names_with_attribute_names).
+		// MessageSystemAttributeNames is not part of the Query protocol, and is honored only if the older
+		// AttributeNames is absent (AWS recording test_message_system_attribute_names_with_attribute_names).
 		c.systemNames = nil
 	}
 	c.filter, _ = r.In.Texts(messageAttributeNames)
 	return c
 }
 
-// validate checks the parameters and returns the system attributes asked for.
+// validate checks the parameters and returns the requested system attributes.
 func (c *receive) validate(fifo bool) (msgattr.Set, *sqs.Error) {
 	if c.hasMost && (c.most < 1 || c.most > sqs.MaxReceivedMessages) {
 		return 0, sqs.Invalid(sqs.ReasonReceiveCountRange, c.most)
@@ -67,7 +66,7 @@ func (c *receive) validate(fifo bool) (msgattr.Set, *sqs.Error) {
 	for _, names := range [...][]string{c.otherNames, c.systemNames} {
 		for _, name := range names {
 			bit, ok := msgattr.Parse(name)
-			if !ok && !sqs.KnownAttribute(name) { // those of queues are let pass
+			if !ok && !sqs.KnownAttribute(name) { // queue attribute names are accepted and ignored
 				return 0, sqs.UnknownAttribute(name)
 			}
 			asked |= bit
@@ -76,7 +75,7 @@ func (c *receive) validate(fifo bool) (msgattr.Set, *sqs.Error) {
 	return asked, nil
 }
 
-// command returns what is to be carried out and how long it may wait.
+// command returns the state machine command and the long-poll wait time, which is -1 if the request has none.
 func (c *receive) command(queue sqs.QueueKey) (sqs.ReceiveMessage, time.Duration) {
 	command := sqs.ReceiveMessage{Queue: queue, MaxMessages: 1, VisibilityTimeout: sqs.QueueDefault}
 	if c.hasMost {
@@ -119,7 +118,7 @@ func receiveMessage(r *request) error {
 	return nil
 }
 
-// writeMessage answers one message.
+// writeMessage writes one received message to the response.
 func writeMessage(r *request, m *cluster.Message, queue sqs.QueueKey, asked msgattr.Set, filter []string) error {
 	c, err := sqs.ParseContent(m.Content)
 	if err != nil {
@@ -144,8 +143,7 @@ func writeMessage(r *request, m *cluster.Message, queue sqs.QueueKey, asked msga
 	return nil
 }
 
-// writeMessageAttributes answers the attributes that the filter lets through,
-// and the digest of just those.
+// writeMessageAttributes writes the message attributes that match the filter, and the MD5 digest of only those.
 func writeMessageAttributes(r *request, c *sqs.Content, filter []string) {
 	attributes, digest := c.Attributes, c.AttributesMD5
 	matched := slices.DeleteFunc(slices.Clone(attributes), func(a sqs.MessageAttribute) bool { return !matchesAny(filter, a.Name) })
@@ -171,9 +169,8 @@ func writeMessageAttributes(r *request, c *sqs.Content, filter []string) {
 	r.Out.CloseMap(messageAttributes)
 }
 
-// matchesAny reports whether a filter of ReceiveMessage lets an attribute
-// through. A prefix is one of the text, dots or not: Hel.* fits Hello (AWS
-// recording test_receive_message_message_attribute_names_filters).
+// matchesAny reports whether an attribute name matches a ReceiveMessage filter. The text before ".*" is a plain prefix,
+// so Hel.* matches Hello (AWS recording test_receive_message_message_attribute_names_filters).
 func matchesAny(filter []string, name string) bool {
 	for _, f := range filter {
 		if prefix, ok := strings.CutSuffix(f, ".*"); ok && strings.HasPrefix(name, prefix) || f == "All" || f == "*" || f == name {

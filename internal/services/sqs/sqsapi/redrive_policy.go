@@ -14,27 +14,26 @@ import (
 // maxDocumentSize bounds a RedrivePolicy, a RedriveAllowPolicy and a task handle, in bytes.
 const maxDocumentSize = 16 << 10
 
-// document is a JSON object whose members are looked at one by one.
+// document is a JSON object whose members are decoded individually.
 type document map[string]json.RawMessage
 
-// parseDocument reads a JSON object. A member that is null is not there.
+// parseDocument parses a JSON object and drops its null members.
 func parseDocument(text string) (document, bool) {
 	d, ok := parseMembers(text)
 	maps.DeleteFunc(d, func(_ string, value json.RawMessage) bool { return string(value) == "null" })
 	return d, ok
 }
 
-// parseMembers reads a JSON object with all its members, those that are null too.
+// parseMembers parses a JSON object and keeps its null members.
 func parseMembers(text string) (document, bool) {
 	var d document
 	err := json.Unmarshal([]byte(text), &d)
 	return d, err == nil && d != nil
 }
 
-// has reports whether the document has the member.
 func (d document) has(name string) bool { return len(d[name]) > 0 }
 
-// only reports whether the document has no members but these.
+// only reports whether every member of the document is in names.
 func (d document) only(names ...string) bool {
 	for name := range d {
 		if !slices.Contains(names, name) {
@@ -44,14 +43,14 @@ func (d document) only(names ...string) bool {
 	return true
 }
 
-// text returns a member that is a string.
+// text returns a member's string value, and false if the member is absent or not a string.
 func (d document) text(name string) (string, bool) {
 	var s string
 	err := json.Unmarshal(d[name], &s)
 	return s, err == nil && d.has(name)
 }
 
-// parseRedrivePolicy reads the RedrivePolicy of a queue.
+// parseRedrivePolicy validates a queue's RedrivePolicy and returns it as a canonical attribute.
 func parseRedrivePolicy(text string, queue sqs.QueueKey, isOwnRegion func(string) bool) (sqs.Attribute, *sqs.Error) {
 	d, ok := parseDocument(text)
 	if !ok {
@@ -93,8 +92,8 @@ func parseRedrivePolicy(text string, queue sqs.QueueKey, isOwnRegion func(string
 	}, nil
 }
 
-// receiveCount reads a maxReceiveCount, a number or a string of one. shown is
-// its text for an error.
+// receiveCount parses maxReceiveCount, which is a JSON number or a numeric string. shown is its text for error
+// messages.
 func receiveCount(raw json.RawMessage) (count int, shown string, ok bool) {
 	shown = string(raw)
 	var s string
@@ -105,9 +104,8 @@ func receiveCount(raw json.RawMessage) (count int, shown string, ok bool) {
 	return count, shown, err == nil && count >= 1 && count <= sqs.MaxRedriveCount
 }
 
-// parseRedriveAllowPolicy reads the RedriveAllowPolicy of a dead-letter queue. Its
-// value has the members of the text, a list that is empty or null too: Terraform
-// waits until it reads what it set.
+// parseRedriveAllowPolicy parses the RedriveAllowPolicy of a dead-letter queue. The stored value keeps every member of
+// the input, even an empty or null list, because Terraform waits until it reads back what it set.
 func parseRedriveAllowPolicy(text, region string) (sqs.Attribute, *sqs.Error) {
 	malformed := sqs.Invalid(sqs.ReasonAllowMalformed)
 	d, ok := parseMembers(text)
@@ -139,8 +137,8 @@ func parseRedriveAllowPolicy(text, region string) (sqs.Attribute, *sqs.Error) {
 	return sqs.Attribute{Name: sqs.RedriveAllowPolicyAttribute, Value: value + "}", RedriveAllow: policy}, nil
 }
 
-// sourceQueues returns the queues of the ARNs that can be ours, those of the region.
-// ok is false when one of the ARNs names no queue.
+// sourceQueues returns the queues that the ARNs name, skipping those in other regions. ok is false if any ARN is not a
+// valid queue ARN.
 func sourceQueues(sourceARNs []string, region string) (sources []sqs.QueueKey, ok bool) {
 	for _, text := range sourceARNs {
 		source, ok := parseARN(text)
@@ -154,7 +152,7 @@ func sourceQueues(sourceARNs []string, region string) (sources []sqs.QueueKey, o
 	return sources, true
 }
 
-// listOf is the JSON of the texts, null for a nil slice.
+// listOf encodes texts as a JSON array, or as null if texts is nil.
 func listOf(texts []string) string {
 	if texts == nil {
 		return "null"
@@ -169,8 +167,8 @@ func listOf(texts []string) string {
 	return string(append(list, ']'))
 }
 
-// CanonicalRedriveAttribute validates the RedrivePolicy or RedriveAllowPolicy of a queue in an
-// account of any region, and returns it as GetQueueAttributes would.
+// CanonicalRedriveAttribute validates the RedrivePolicy or RedriveAllowPolicy of a queue in account, accepting any
+// region, and returns the value as GetQueueAttributes would.
 func CanonicalRedriveAttribute(name sqs.AttributeName, text, account string) (string, *sqs.Error) {
 	if name == sqs.RedriveAllowPolicyAttribute {
 		a, err := parseRedriveAllowPolicy(text, "")

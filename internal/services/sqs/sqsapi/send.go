@@ -29,17 +29,16 @@ var (
 	sentEntries       = wire.List{JSON: "Successful", Query: "SendMessageBatchResultEntry"}
 )
 
-// message is a message to send, as it was read: its body is still a part of
-// the request.
+// message is a message to send, as read from the request. Its body still aliases the request's buffer.
 type message struct {
 	content   sqs.Content
-	delay     int64  // seconds
-	delayed   bool   // a delay was given
-	grouped   bool   // a group id was given
-	named     bool   // a deduplication id was given
-	lists     bool   // an attribute was given a list
-	ambiguous string // an attribute that was given both a text and bytes
-	imported  bool   // see Request.Importing
+	delay     int64  // DelaySeconds
+	delayed   bool   // the request has DelaySeconds
+	grouped   bool   // the request has a MessageGroupId
+	named     bool   // the request has a MessageDeduplicationId
+	lists     bool   // an attribute has a list value, which is unsupported
+	ambiguous string // name of an attribute with both a StringValue and a BinaryValue
+	imported  bool   // the request is an import; see awsapi.Request.Importing
 	system    []sqs.MessageAttribute
 	systemMD5 [16]byte
 }
@@ -93,7 +92,7 @@ func (m *message) size() int {
 	return n
 }
 
-// validateContent checks what does not depend on the type of the queue.
+// validateContent makes the checks that are the same for standard and FIFO queues.
 func (m *message) validateContent() *sqs.Error {
 	if err := sqs.ValidateBody(m.content.Body); err != nil {
 		return err
@@ -126,15 +125,14 @@ func (m *message) validateSystem() *sqs.Error {
 			return sqs.Invalid(sqs.ReasonSystemAttributeType, a.Name)
 		case len(a.Value) == 0 || !sqs.ValidText(a.Value):
 			return sqs.Invalid(sqs.ReasonSystemAttributeEmpty, a.Name)
-		case len(a.Value) > awsapi.MaxTrace: // they are kept, and no part of the message's size
+		case len(a.Value) > awsapi.MaxTrace: // the header is stored, but does not count toward the message size
 			return sqs.Invalid(sqs.ReasonSystemAttributeTooLong, a.Name, awsapi.MaxTrace)
 		}
 	}
 	return nil
 }
 
-// validate checks the message of a SendMessage: what is required first, then
-// in the order of the API's parameters.
+// validate checks a SendMessage's message: required parameters first, then the rest in the API's parameter order.
 func (m *message) validate(fifo bool) *sqs.Error {
 	switch {
 	case len(m.content.Body) == 0:
@@ -164,8 +162,7 @@ func (m *message) validate(fifo bool) *sqs.Error {
 	return sqs.ValidateID("MessageDeduplicationId", m.content.DeduplicationID)
 }
 
-// validateEntry is validate for an entry of a batch, for which AWS has other
-// texts.
+// validateEntry is like validate for a batch entry, for which AWS uses different error messages.
 func (m *message) validateEntry(fifo bool) *sqs.Error {
 	if len(m.content.Body) == 0 {
 		return sqs.MissingParameterError("MessageBody")
@@ -190,8 +187,8 @@ func (m *message) validateEntry(fifo bool) *sqs.Error {
 	return nil
 }
 
-// Prepare validates a message as SendMessage does, for the admin port, and returns the entry of the
-// command and its record. The content needs its MessageID and SenderID, but no digests.
+// Prepare validates a message as SendMessage does, for the admin port, and returns the command entry and the encoded
+// content. c must have MessageID and SenderID set; Prepare computes the digests.
 func Prepare(queue sqs.QueueKey, c sqs.Content) (sqs.SendEntry, []byte, *sqs.Error) {
 	sqs.SortMessageAttributes(c.Attributes)
 	m, fifo := message{content: c, grouped: c.GroupID != "", named: c.DeduplicationID != ""}, sqs.IsFIFO(queue.Name)
@@ -202,7 +199,7 @@ func Prepare(queue sqs.QueueKey, c sqs.Content) (sqs.SendEntry, []byte, *sqs.Err
 	return entry, sqs.AppendContent(nil, &m.content), nil
 }
 
-// seal completes a valid message: its id, its digests, its sender.
+// seal assigns a valid message its ID, sender and digests, and returns its command entry and encoded content.
 func seal(r *request, m *message, fifo bool) (entry sqs.SendEntry, record []byte) {
 	c := &m.content
 	c.MessageID, c.SenderID = r.Config.NewID(), senderOf(r.Caller)
@@ -224,7 +221,7 @@ func (m *message) complete(fifo bool) (entry sqs.SendEntry) {
 	entry = sqs.SendEntry{
 		MessageID: c.MessageID, Size: m.size(), Delay: sqs.QueueDefault, GroupID: c.GroupID, DeduplicationID: c.DeduplicationID,
 	}
-	if m.delayed && !fifo { // a FIFO queue's own delay applies all the same
+	if m.delayed && !fifo { // in a FIFO queue, the queue's own delay always applies
 		entry.Delay = time.Duration(m.delay) * time.Second
 	}
 	if fifo && !m.named {
@@ -263,8 +260,7 @@ func sendMessage(r *request) error {
 	return nil
 }
 
-// tooLong answers a message larger than any queue takes, with the limit of
-// this one.
+// tooLong returns the error for a message that exceeds sqs.MaxMessageSize. The error quotes this queue's own limit.
 func tooLong(r *request, queue sqs.QueueKey) error {
 	limit, err := sizeLimit(r, queue)
 	if err != nil {
@@ -273,7 +269,7 @@ func tooLong(r *request, queue sqs.QueueKey) error {
 	return sqs.MessageTooLong(limit)
 }
 
-// sizeLimit is the MaximumMessageSize of a queue.
+// sizeLimit returns a queue's MaximumMessageSize.
 func sizeLimit(r *request, queue sqs.QueueKey) (int, error) {
 	found, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if err != nil {
@@ -291,8 +287,8 @@ func sizeLimit(r *request, queue sqs.QueueKey) (int, error) {
 	return limit, nil
 }
 
-// writeSent answers for one message that was sent. The digests are those of
-// what was submitted, also if it was a duplicate: clients compare them.
+// writeSent writes the result for one sent message. The digests cover the submitted content even if the message was
+// deduplicated, because clients verify them.
 func writeSent(r *request, m *message, sent sqs.SendResult) {
 	r.Out.UUID("MessageId", sent.MessageID)
 	r.Out.Hex("MD5OfMessageBody", m.content.BodyMD5)
@@ -327,7 +323,7 @@ func sendMessageBatch(r *request) error {
 	}
 	c := sqs.SendMessageBatch{Queue: queue, Entries: make([]sqs.SendEntry, 0, len(messages))}
 	records := make([][]byte, 0, len(messages))
-	unnamed := false // an entry without deduplication id that the state does not see
+	unnamed := false // a failed FIFO entry lacks a deduplication ID, which the state machine will not see
 	for i := range messages {
 		if b.errors[i] = messages[i].validateEntry(fifo); b.errors[i] != nil {
 			unnamed = unnamed || fifo && !messages[i].named
@@ -358,8 +354,8 @@ func sendMessageBatch(r *request) error {
 	return nil
 }
 
-// checkContentBased refuses a batch to a FIFO queue that needs deduplication ids. It
-// is for entries that have failed already: those that have not, the state checks.
+// checkContentBased rejects a batch unless the FIFO queue has content-based deduplication. It covers entries without a
+// deduplication ID that already failed validation; the state machine checks the other entries.
 func checkContentBased(r *request, queue sqs.QueueKey) error {
 	found, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if err != nil {
@@ -371,7 +367,7 @@ func checkContentBased(r *request, queue sqs.QueueKey) error {
 	return nil
 }
 
-// validateMessages checks what fails a batch as a whole.
+// validateMessages makes the checks on messages that fail the whole batch rather than one entry.
 func validateMessages(messages []message, fifo, imported bool) *sqs.Error {
 	size := 0
 	for i := range messages {
@@ -382,7 +378,7 @@ func validateMessages(messages []message, fifo, imported bool) *sqs.Error {
 	}
 	for i := range messages {
 		if fifo && !messages[i].grouped {
-			// Not MissingParameter, as in SendMessage (AWS recording
+			// Unlike SendMessage, a batch does not return MissingParameter here (AWS recording
 			// test_send_batch_missing_message_group_id_for_fifo_queue).
 			return sqs.Invalid(sqs.ReasonNeedsGroupID)
 		}
@@ -390,8 +386,7 @@ func validateMessages(messages []message, fifo, imported bool) *sqs.Error {
 	return nil
 }
 
-// senderOf is what a message says about its sender: the account id stands for
-// the root of an account (SQS developer guide, SenderId).
+// senderOf returns a message's SenderId. For an account's root, that is the account ID (SQS developer guide, SenderId).
 func senderOf(c awsapi.Caller) string {
 	switch {
 	case !c.Signed:

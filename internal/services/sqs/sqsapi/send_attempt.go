@@ -11,14 +11,14 @@ import (
 )
 
 var (
-	headerInvocationID = []byte("Amz-Sdk-Invocation-Id") // the same in all attempts of a call
+	headerInvocationID = []byte("Amz-Sdk-Invocation-Id") // identical in all retries of one SDK call
 	headerSDKRequest   = []byte("Amz-Sdk-Request")       // such as "attempt=2; max=3"
 )
 
-// sendCommand is the command for a batch of sealed messages: one that is stored once over
-// its retries, if the cluster and the client allow that. FIFO queues deduplicate by themselves.
+// sendCommand returns the command that sends a batch. If the cluster and the client support it, that is a SendAttempt,
+// which stores the messages only once across SDK retries. FIFO queues have their own deduplication.
 func sendCommand(r *request, batch sqs.SendMessageBatch, messages ...message) raftfsm.Command {
-	// There is no window before the state version that has SendAttempt.
+	// SendRetryWindow is always 0 before the state version that introduces SendAttempt.
 	if r.Settings.Rules.SendRetryWindow == 0 || sqs.IsFIFO(batch.Queue.Name) {
 		return batch
 	}
@@ -30,7 +30,7 @@ func sendCommand(r *request, batch sqs.SendMessageBatch, messages ...message) ra
 	return sqs.SendAttempt{Batch: batch, Call: callID(invocation, messages), Retry: attempt > 1}
 }
 
-// attemptNumber reads the attempt out of headerSDKRequest; 0 if it names none.
+// attemptNumber returns the attempt number in an Amz-Sdk-Request header, or 0 if there is none.
 func attemptNumber(header []byte) int {
 	for pair := range bytes.SplitSeq(header, []byte(";")) {
 		if value, ok := bytes.CutPrefix(bytes.TrimSpace(pair), []byte("attempt=")); ok {
@@ -42,11 +42,11 @@ func attemptNumber(header []byte) int {
 	return 0
 }
 
-// callID hashes the client's id with all that it says of its messages. The request's trace
-// header is left out: tracers and load balancers give each attempt another. Nodes compare
-// these ids, so a change here lets retries be stored twice while an upgrade rolls.
+// callID hashes the SDK's invocation ID with the content and parameters of the messages. It omits the request's trace
+// header, which tracers and load balancers change on each attempt. Nodes compare these IDs, so changing the hash lets
+// retries be stored twice during a rolling upgrade.
 func callID(invocation []byte, messages []message) sqs.CallID {
-	const usualSize = 128 // of what is hashed for a message
+	const usualSize = 128 // typical number of bytes hashed per message
 	f := fields.Walk{Data: make([]byte, 0, usualSize*len(messages))}
 	f.Bytes(invocation)
 	for i := range messages {

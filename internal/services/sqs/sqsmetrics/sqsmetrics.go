@@ -10,10 +10,10 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// pageSize is how many queues are read at a time. Commands are applied between the pages.
+// pageSize is how many queues are read per lock acquisition, so that commands can be applied in between.
 const pageSize = 500
 
-// The columns. Members exchange their numbers, so add new ones at the end.
+// The columns of a queue's metric series. Nodes exchange these indexes, so add new columns at the end.
 const (
 	visible = iota
 	inFlight
@@ -45,7 +45,7 @@ const (
 	own = "Holdfast/SQS"
 )
 
-// Schema describes the series of a queue.
+// Schema describes the metric series of a queue.
 var Schema = &metricstore.Schema{
 	Name: "queues", Dimensions: []string{"QueueName"}, Keep: 1000, MaxBytes: 52 << 20, Totals: true,
 	Columns: []metricstore.Column{
@@ -83,7 +83,7 @@ func read(_ context.Context, node metricrecorder.Node) ([]metricstore.Reading, e
 	node.Machine.View(func(v raftfsm.View) { count = v.Queues().QueueCount() })
 	readings := make([]metricstore.Reading, 0, count)
 	deduplicatesRetries := node.Machine.Settings().Rules.SendRetryWindow > 0
-	var page []sqs.QueueCensus // begins with the last queue of the page before, which is the cursor
+	var page []sqs.QueueCensus // starts with the previous page's last queue, which serves as the cursor
 	for {
 		cursor, now := len(page), node.Now()
 		node.Machine.View(func(v raftfsm.View) { page = v.Queues().ContinueCensus(page, pageSize, now) })
@@ -101,7 +101,7 @@ func read(_ context.Context, node metricrecorder.Node) ([]metricstore.Reading, e
 	}
 }
 
-// Reading converts the statistics of a queue. Its counters are all replicated and in snapshots.
+// Reading converts a queue's statistics into a metric reading. All counters are replicated and included in snapshots.
 func Reading(q *sqs.QueueCensus, now sqs.Time) metricstore.Reading {
 	secondsSince := func(t sqs.Time) uint64 {
 		if t == 0 || t > now {

@@ -1,10 +1,10 @@
 // Report summarizes the output of go test -json for make test and make test-all.
 //
 //	report FILE...       print the reasons for skips, the failures and the counts
-//	report -all FILE...  the same, where every test of make test-all should have run
-//	report -more FILE    print the arguments of go test for what make test left to make test-all
+//	report -all FILE...  print the same, and expect every test of make test-all to have run
+//	report -more FILE    print the go test arguments that select the tests that make test-all must rerun
 //
-// It exits with 1 if a test failed or none passed, and with CI=true also for an unexpected skip.
+// It exits with status 1 if a test failed or none passed. With CI=true, an unexpected skip also causes status 1.
 package main
 
 import (

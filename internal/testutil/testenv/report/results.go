@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// testID names a test or subtest. Without a test it names the package.
+// testID identifies a test or subtest, or the whole package if Test is empty.
 type testID struct{ Package, Test string }
 
 // event is a line of go test -json.
@@ -19,14 +19,14 @@ type event struct {
 	Action, Output, Key string
 }
 
-// result is what became of a test in all runs together.
+// result is a test's combined outcome across all runs.
 type result struct {
 	passed, failed bool
-	skips          []string // the reason of each
-	more           bool     // it asked make test-all to run it again
+	skips          []string // reason for each skip
+	more           bool     // the test asked to be run again by make test-all
 	runs           int
 	running        bool
-	lastLog        string // t.Skip logs its reason last
+	lastLog        string // last logged line, which is the reason if the test calls t.Skip
 }
 
 type results map[testID]*result
@@ -34,7 +34,7 @@ type results map[testID]*result
 // logLine matches the first line of a message from t.Log.
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 
-// read adds one run of go test -json. A test without an outcome, as after a timeout, has failed.
+// read adds the output of one go test -json run. A test without an outcome, as after a timeout, counts as failed.
 func (rs results) read(input io.Reader) error {
 	for decoder := json.NewDecoder(input); ; {
 		var e event
@@ -43,7 +43,7 @@ func (rs results) read(input io.Reader) error {
 		} else if err != nil {
 			return err
 		}
-		if e.Package != "" { // the compiler's output has none, and is followed by the package's failure
+		if e.Package != "" { // skip compiler output, which has no Package; a package failure follows it
 			rs.add(e)
 		}
 	}

@@ -14,7 +14,7 @@ func (id testID) String() string {
 	return strings.TrimSpace(strings.TrimPrefix(id.Package, "holdfast.internal/") + " " + id.Test)
 }
 
-// whyLeftTo explains why tests are left to a make target.
+// whyLeftTo maps a make target to the reason why tests are skipped and run by that target instead.
 var whyLeftTo = map[string]string{
 	"test":         " (not run under the race detector)",
 	"test-all":     " (slow, or needs root or another program)",
@@ -65,8 +65,8 @@ func (rs results) summary(all, failOnSkip bool) (text string, ok bool) {
 	return out.String(), passed > 0 && len(failures) == 0 && !forbidden
 }
 
-// unexpectedSkip returns the reason of a skip that names no make target. If all is set, it also
-// returns one for a test that make test-all should have run, or run in full, and did not.
+// unexpectedSkip returns the reason for a skip that names no make target. If all is set, it also returns a reason for a
+// test that make test-all should have run, or rerun in full, but did not.
 func (r *result) unexpectedSkip(all bool) (reason string, found bool) {
 	if all && r.more && r.runs == 1 {
 		return testenv.RunsIn + "test-all", true
@@ -100,7 +100,8 @@ func (rs results) failures() []string {
 	return failures
 }
 
-// moreArguments selects the top-level tests that asked for make test-all, or whose subtests did.
+// moreArguments returns go test arguments that select every top-level test marked for a rerun, or with a marked
+// subtest.
 func (rs results) moreArguments() string {
 	tests, packages := map[string]bool{}, map[string]bool{}
 	for id, r := range rs {
