@@ -115,7 +115,7 @@ func (c *WorkCommand) checkLimits() error {
 	return nil
 }
 
-// argv returns the command line to run, whose program must exist.
+// argv returns the command line to run. It returns an error if the executable cannot be found.
 func (c *WorkCommand) argv() (argv []string, err error) {
 	if (c.Exec == "") == (len(c.Command) == 0) {
 		return nil, cmdutil.UsageError("give either --exec COMMAND, or a program and its arguments after --")

@@ -21,8 +21,8 @@ type Log struct {
 	missingBuses   *missingBuses
 }
 
-// New returns a Log that ignores events unless leads reports true: every node applies the same
-// entries, and applies them again after a restart.
+// New returns a Log that ignores events unless leads reports true. This avoids duplicate lines, because every node
+// applies the same entries, and applies them again after a restart.
 func New(elapsed func() time.Duration, leads func() bool, log *slog.Logger) *Log {
 	return &Log{
 		newMissingTargets(elapsed, leads, log), newRemovalLog(elapsed, leads, log), newUndelivered(elapsed, leads, log), newStatusLog(leads, log),
@@ -43,8 +43,8 @@ func (l *Log) NotifyTopics(events []sns.Event) {
 	l.missingBuses.notify(events)
 }
 
-// Run writes the lines until ctx is done. It is not a leader worker, because what a leader has
-// collected must be written even after its term has ended.
+// Run writes the pending log lines until ctx is done. It is not a leader worker, because events that a leader has
+// collected must be logged even after its term has ended.
 func (l *Log) Run(ctx context.Context) {
 	var loops sync.WaitGroup
 	for _, run := range []func(context.Context){l.missingTargets.run, l.removals.run, l.undelivered.run, l.statuses.run, l.missingBuses.run} {

@@ -20,7 +20,7 @@ type DeliveryWorker interface {
 	BreakerOpen(sns.SubscriptionKey, sns.Health) bool
 }
 
-// PendingDeliveries lists pending deliveries. Only the leader's worker knows which are running.
+// PendingDeliveries lists pending deliveries. Only the leader's delivery worker knows which of them are in progress.
 func PendingDeliveries(n Node, w DeliveryWorker, q sns.JobQuery) (page sns.JobPage) {
 	running, now := w.Running(), n.Now()
 	n.View(func(v raftfsm.View) { page = v.Topics().Jobs(now, q, running) })

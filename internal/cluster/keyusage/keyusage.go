@@ -54,7 +54,7 @@ type Node interface {
 	Identities() *iam.State
 }
 
-// Run proposes what Note has recorded, until ctx is done.
+// Run periodically proposes the key uses that Note has recorded, until ctx is done.
 func (u *Recorder) Run(ctx context.Context, n Node) {
 	for ctxtime.Sleep(ctx, keyUseReportEvery) {
 		if changes := u.Pending(n.Identities()); len(changes) > 0 {

@@ -63,7 +63,7 @@ func walkMinutes(f *fields.Walk, minutes ...*Minute) {
 	}
 }
 
-// walkFloat reverses the bytes, which makes the varints of round numbers short.
+// walkFloat encodes or decodes a float with its bytes reversed, so that round numbers make short varints.
 func walkFloat(f *fields.Walk, v float64) float64 {
 	return math.Float64frombits(bits.ReverseBytes64(f.U64(bits.ReverseBytes64(math.Float64bits(v)))))
 }

@@ -179,8 +179,8 @@ func (f *file) queue(updates map[*table]*update) {
 	f.current, f.unsaved = f.current && f.unsaved == nil, updates
 }
 
-// Save writes what has changed to the file, if the store has one. It is meant to follow each Add, and to be called at shutdown.
-// It logs a failure, and the next call tries again.
+// Save writes unsaved changes to the store's file, if there is one. Call it after each Add and at shutdown. A failure
+// is logged, and the next call tries again.
 func (s *Store) Save() {
 	s.writer.Lock()
 	defer s.writer.Unlock()

@@ -42,7 +42,7 @@ type Schema struct {
 	// MaxBytes, unless 0, limits the memory of all histories, including pinned ones. If the busiest series use many
 	// columns, fewer than Keep of them get a history. Pinned metrics are kept even beyond the limit.
 	MaxBytes int
-	Totals   bool // also add up the charted columns by account
+	Totals   bool // also keep per-account totals of the columns that have a Chart name
 	OnDemand bool // a series without a reading is unknown, not missing
 }
 

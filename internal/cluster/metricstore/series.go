@@ -70,10 +70,10 @@ func (s *series) claim() float64 {
 	return s.busy
 }
 
-// row has a value for each column.
+// row holds one value for each column of a series.
 type row [maxColumns]uint64
 
-// packed is a row as varints, without its trailing zeros.
+// packed is a row encoded as varints, with trailing zeros omitted.
 type packed string
 
 // pack encodes the values of the columns in the bitmask. If the result equals old, it returns old without allocating.

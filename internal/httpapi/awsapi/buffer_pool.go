@@ -31,7 +31,7 @@ func getBuffer(size int) []byte {
 	return make([]byte, 0, size)
 }
 
-// PutBuffer recycles a buffer to which nothing refers any more. It may be nil.
+// PutBuffer returns buf, which may be nil, to its pool. No references to buf may remain.
 func PutBuffer(buf []byte) {
 	if pool := poolOf(cap(buf)); pool != nil {
 		pool.Put(new(buf[:0]))
