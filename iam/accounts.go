@@ -2,33 +2,33 @@ package iam
 
 import "holdfast.internal/internal/pure/arns"
 
-// Account is a tenant.
+// Account is a tenant: it owns users, policies and resources such as queues.
 type Account struct {
 	ID      string
-	Name    string // for people; may be empty
+	Name    string // display name; may be empty
 	Created Time
 	Quotas  Quotas
 	Storage StorageQuotas
 }
 
-// Quotas bound what an account may use. Zero stands for no limit.
+// Quotas limits what an account may use. Zero means no limit.
 type Quotas struct {
 	Queues, Topics int
-	Rate           int // requests a second
+	Rate           int // requests per second
 }
 
 func (a *Account) key() rowKey { return rowKey{account: a.ID} }
 
-// RootARN names an account as a principal, in the partition aws.
+// RootARN returns the ARN of an account's root principal in the "aws" partition.
 func RootARN(account string) string { return arns.Default.Root(account) }
 
-// Account returns nil if there is none. The default account is there from the first change to it.
+// Account returns the account with the given ID, or nil. The default account exists only after the first change to it.
 func (s *State) Account(id string) *Account { return s.accounts.get(rowKey{account: id}) }
 
-// Accounts are in the order of their ids.
+// Accounts returns all accounts, sorted by ID.
 func (s *State) Accounts() []*Account { return s.accounts }
 
-// needAccount makes sure that the account is in the table.
+// needAccount returns an error if the account does not exist, except that it creates the default account on first use.
 func (d *draft) needAccount(id string) *Error {
 	switch {
 	case d.Account(id) != nil:
@@ -52,7 +52,7 @@ func (c CreateAccount) apply(d *draft) *Error {
 	return d.putAccount(&Account{ID: c.ID, Name: c.Name, Created: d.at.Now})
 }
 
-// UpdateAccount sets what is not nil.
+// UpdateAccount changes the name and quotas of an account. Nil fields are left unchanged.
 type UpdateAccount struct {
 	ID     string
 	Name   *string

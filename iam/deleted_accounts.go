@@ -2,10 +2,10 @@ package iam
 
 import "holdfast.internal/pure/fields"
 
-// deletionsVersion is the state version from which the deletion of an account is remembered.
+// deletionsVersion is the first state version that records account deletions.
 const deletionsVersion = 6
 
-// deletion is the latest deletion of an account with an ID.
+// deletion records when an account ID was last deleted.
 type deletion struct {
 	account string
 	at      Time
@@ -13,8 +13,8 @@ type deletion struct {
 
 func (d deletion) key() rowKey { return rowKey{account: d.account} }
 
-// DeletedAccounts returns when an account with each ID was last deleted, even if a new one has that ID now.
-// What a node has recorded about the ID up to then, outside the replicated state, is not the new account's.
+// DeletedAccounts returns the time of the last deletion of each account ID, even if the ID has since been reused.
+// Anything a node recorded about the ID outside the replicated state up to that time belongs to the old account.
 func (s *State) DeletedAccounts() map[string]Time {
 	times := make(map[string]Time, len(s.deletions))
 	for _, d := range s.deletions {
@@ -23,7 +23,7 @@ func (s *State) DeletedAccounts() map[string]Time {
 	return times
 }
 
-// recordDeletion gives each deletion of an ID a later time, so that the time identifies it.
+// recordDeletion records an account's deletion. Times strictly increase per ID, so a time identifies one deletion.
 func (d *draft) recordDeletion(account string) {
 	if d.at.Version >= deletionsVersion {
 		previous := d.deletions.get(rowKey{account: account})

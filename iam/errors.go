@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// Code names an error as it stands on the wire.
+// Code is an error code as it appears in API responses.
 type Code string
 
-// The errors of the IAM API that State answers with.
+// The IAM API error codes that State returns.
 const (
 	NoSuchEntity           Code = "NoSuchEntity"
 	EntityAlreadyExists    Code = "EntityAlreadyExists"
@@ -20,20 +20,20 @@ const (
 	ServiceFailure         Code = "ServiceFailure"
 )
 
-// Error is a refusal. It is part of the replicated outcome, so it holds facts and no words.
+// Error is a rejected request. It is part of the replicated result, so it holds structured data but no message text.
 type Error struct {
 	Code   Code
 	Reason Reason
 	Args   []string
 }
 
-// Error shows the facts, for logs. Package httpapi/words has what clients read.
+// Error formats the raw fields for logs. Package httpapi/words produces the message that clients see.
 func (e *Error) Error() string { return fmt.Sprintf("%s: %s %q", e.Code, e.Reason, e.Args) }
 
 // ErrorCode returns the Code.
 func (e *Error) ErrorCode() string { return string(e.Code) }
 
-// maxArg bounds each argument of a refusal, in bytes: sessions keep it.
+// maxArg is the maximum size in bytes of each Error argument. It is limited because client sessions store results.
 const maxArg = 256
 
 func refuse(code Code, reason Reason, args ...any) *Error {
@@ -45,5 +45,5 @@ func refuse(code Code, reason Reason, args ...any) *Error {
 	return e
 }
 
-// Missing answers what needs a thing of that name, which is not there.
+// Missing returns a NoSuchEntity error for the named entity.
 func Missing(reason Reason, name string) *Error { return refuse(NoSuchEntity, reason, name) }

@@ -11,11 +11,11 @@ type Key struct {
 	Secret      Secret
 	Active      bool
 	Created     Time
-	LastUsed    Time   // the beginning of the hour; 0: never
-	LastService string // that it signed for first in that hour
+	LastUsed    Time   // start of the hour in which the key was last used; 0 if never
+	LastService string // service of the first request that the key signed in that hour
 }
 
-// Key returns an access key, active or not, and its user; nil if there is none.
+// Key returns the user that owns an access key and the key itself, active or not. Both are nil if the ID is unknown.
 func (s *State) Key(id string) (*User, *Key) {
 	u := s.owners[id]
 	if u == nil {
@@ -46,7 +46,7 @@ func (u *User) accessKey(id string) *Key {
 	return nil
 }
 
-// editOwner is editUser for a user that is to have that key.
+// editOwner is like editUser, but also fails if the user does not own the access key id.
 func (d *draft) editOwner(account, name, id string) (*User, *Error) {
 	u, err := d.editUser(account, name)
 	if err == nil && u.accessKey(id) == nil {
@@ -58,7 +58,7 @@ func (d *draft) editOwner(account, name, id string) (*User, *Error) {
 // AddKey gives a user an active key.
 type AddKey struct {
 	Account, User, ID string
-	Secret            Secret // under State.MasterKey, if there are secrets
+	Secret            Secret // must be encrypted under State.MasterKey if any secrets exist
 }
 
 func (c AddKey) apply(d *draft) *Error {
@@ -67,7 +67,7 @@ func (c AddKey) apply(d *draft) *Error {
 	case err != nil:
 		return err
 	case !IsKeyID(c.ID):
-		return refuse(ValidationError, ReasonBadKeyID) // without it: it may be a secret in the wrong place
+		return refuse(ValidationError, ReasonBadKeyID) // omit the ID, which may be a secret entered by mistake
 	case d.owners[c.ID] != nil:
 		return refuse(EntityAlreadyExists, ReasonKeyExists, c.ID)
 	case len(u.Keys) >= maxKeys:
@@ -108,7 +108,7 @@ func (c DeleteKey) apply(d *draft) *Error {
 	return nil
 }
 
-// NoteKeyUse moves Key.LastUsed forward. It does nothing if the key is gone.
+// NoteKeyUse advances Key.LastUsed. It does nothing if the key has been deleted.
 type NoteKeyUse struct {
 	ID      string
 	At      Time

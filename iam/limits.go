@@ -7,16 +7,16 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// The limits of AWS (IAM user guide, "IAM and AWS STS quotas").
+// Limits that match those of AWS (IAM user guide, "IAM and AWS STS quotas").
 const (
-	maxUsers       = 5_000 // of an account
-	maxPolicies    = 1_500 // of an account
-	maxKeys        = 2     // of a user
-	maxAttached    = 20    // to a user
+	maxUsers       = 5_000 // users per account
+	maxPolicies    = 1_500 // policies per account
+	maxKeys        = 2     // access keys per user
+	maxAttached    = 20    // attached policies per user
 	maxTags        = 50
-	maxPolicySize  = 6_144   // by documentSize
-	maxInlineSize  = 2_048   // by documentSize, all of a user's together
-	maxDocument    = 131_072 // with white space
+	maxPolicySize  = 6_144   // characters in a managed policy, excluding white space
+	maxInlineSize  = 2_048   // characters in all inline policies of a user, excluding white space
+	maxDocument    = 131_072 // characters in a policy document, including white space
 	maxUserName    = 64
 	maxPolicyName  = 128
 	maxPath        = 512
@@ -25,14 +25,14 @@ const (
 	maxTagValue    = 256
 )
 
-// The limits of what AWS does not have.
+// Limits that have no counterpart in AWS.
 const (
 	maxAccountName = 64
 	maxTokenID     = 64
 	maxTokens      = 1_000
 	minKeyID       = 3
 	maxKeyID       = 128
-	maxSecret      = 1_024 // as it is stored
+	maxSecret      = 1_024 // length of a secret in its stored form
 )
 
 func overQuota(name string, limit int) *Error { return refuse(LimitExceeded, ReasonQuota, name, limit) }
@@ -40,8 +40,8 @@ func overQuota(name string, limit int) *Error { return refuse(LimitExceeded, Rea
 // IsAccountID reports whether text is 12 digits.
 func IsAccountID(text string) bool { return arns.IsAccountID(text) }
 
-// IsKeyID reports whether an access key can have that id: it fits into an Authorization
-// header, and does not name an account.
+// IsKeyID reports whether id is a valid access key ID: it must be usable in an Authorization header, and must not look
+// like an account ID.
 func IsKeyID(id string) bool {
 	return len(id) >= minKeyID && len(id) <= maxKeyID && isPrintable(id) && !strings.ContainsAny(id, "/,=") && !arns.IsAccountID(id)
 }
@@ -72,7 +72,7 @@ func checkLength(parameter, text string, least, most int) *Error {
 	return nil
 }
 
-// documentSize counts characters as AWS does: without white space.
+// documentSize returns the number of characters in a policy document, excluding white space as AWS does.
 func documentSize(document string) (n int) {
 	for _, r := range document {
 		if !strings.ContainsRune(" \t\r\n", r) {

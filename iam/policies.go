@@ -11,14 +11,14 @@ import (
 
 // Policy is an identity policy. Only its newest version is kept.
 type Policy struct {
-	Account     string // BuiltInAccount for one that is built in; empty for an inline one
-	Name        string // unique among the account's and the built-in ones, without regard to case
+	Account     string // BuiltInAccount for a built-in policy; empty for an inline policy
+	Name        string // unique, ignoring case, among the account's and the built-in policies
 	Path        string
-	ID          string // ANPA…
+	ID          string // unique ID with the prefix ANPA, as in AWS
 	Description string
-	Document    string // JSON, as it was given
-	Legacy      bool   // it has the semantics of earlier releases
-	Version     int    // from 1
+	Document    string // JSON, exactly as submitted
+	Legacy      bool   // whether the policy is evaluated with the semantics of earlier releases
+	Version     int    // starts at 1
 	Created     Time
 	Updated     Time
 	Tags        []Tag
@@ -26,23 +26,23 @@ type Policy struct {
 
 func (p *Policy) key() rowKey { return rowKey{p.Account, p.Name} }
 
-// ARN names a policy that is not inline, in the partition aws.
+// ARN returns the ARN of a managed (not inline) policy in the "aws" partition.
 func (p *Policy) ARN() string { return p.ARNIn(arns.Default) }
 
-// ARNIn names a policy that is not inline, in a partition.
+// ARNIn returns the ARN of a managed (not inline) policy in the given partition.
 func (p *Policy) ARNIn(partition arns.Partition) string {
 	return partition.IAM(p.Account, "policy"+p.Path+p.Name)
 }
 
-// Policy returns the account's policy or the built-in one of that name; nil if there is none.
+// Policy returns the account's policy or the built-in policy with the given name, or nil if there is none.
 func (s *State) Policy(account, name string) *Policy {
 	return cmp.Or(s.policies.get(rowKey{account, name}), builtIn.get(rowKey{BuiltInAccount, name}))
 }
 
-// Policies are an account's own, in the order of their names.
+// Policies returns an account's managed policies, sorted by name. Built-in policies are not included.
 func (s *State) Policies(account string) []*Policy { return s.policies.of(account) }
 
-// Attachments is the number of an account's users that p is attached to.
+// Attachments returns the number of the account's users that p is attached to.
 func (s *State) Attachments(account string, p *Policy) (n int) {
 	for _, u := range s.Users(account) {
 		if slices.Contains(u.Attached, p.Name) {
@@ -52,7 +52,7 @@ func (s *State) Attachments(account string, p *Policy) (n int) {
 	return n
 }
 
-// editPolicy replaces a policy by a copy, which the caller may change.
+// editPolicy replaces a policy with a copy and returns the copy for the caller to modify.
 func (d *draft) editPolicy(account, name string) (*Policy, *Error) {
 	old := d.Policy(account, name)
 	switch {
@@ -66,10 +66,10 @@ func (d *draft) editPolicy(account, name string) (*Policy, *Error) {
 	return &p, nil
 }
 
-// CreatePolicy adds a named policy. Whoever proposes it has parsed the document.
+// CreatePolicy adds a managed policy. The proposer must have validated the document by parsing it.
 type CreatePolicy struct {
 	Account, Policy string
-	Path            string // empty: "/"
+	Path            string // defaults to "/"
 	Description     string
 	Document        string
 	Tags            []Tag
@@ -96,7 +96,7 @@ func (c CreatePolicy) apply(d *draft) *Error {
 	return nil
 }
 
-// UpdatePolicy replaces the document of a named policy by its next version.
+// UpdatePolicy replaces the document of a managed policy and increments its version.
 type UpdatePolicy struct{ Account, Policy, Document string }
 
 func (c UpdatePolicy) apply(d *draft) *Error {
@@ -115,7 +115,7 @@ func (c UpdatePolicy) apply(d *draft) *Error {
 	return nil
 }
 
-// DeletePolicy removes a named policy that is attached to nobody.
+// DeletePolicy removes a managed policy. It fails if the policy is attached to a user.
 type DeletePolicy struct{ Account, Policy string }
 
 func (c DeletePolicy) apply(d *draft) *Error {
@@ -130,11 +130,11 @@ func (c DeletePolicy) apply(d *draft) *Error {
 	return nil
 }
 
-// BuiltInAccount stands in the ARNs of the policies that every account has.
+// BuiltInAccount is the account field in the ARNs of the built-in policies, which every account can use.
 const BuiltInAccount = "aws"
 
-// builtIn are AWS's managed policies of the same names, as far as they concern the services
-// here. Apply knows their names, so another one needs a new state version.
+// builtIn holds the AWS managed policies of the same names, reduced to the services that Holdfast implements. The
+// result of Apply depends on their names, so adding a policy requires a new state version.
 var builtIn = table[*Policy]{
 	allowing("AdministratorAccess", "ANPABUILTINADMINISTRA", "*"),
 	allowing("AmazonSNSFullAccess", "ANPABUILTINSNSFULLACC", "sns:*"),
@@ -144,7 +144,7 @@ var builtIn = table[*Policy]{
 		"sqs:ListDeadLetterSourceQueues", "sqs:ListQueues", "sqs:ListMessageMoveTasks", "sqs:ListQueueTags"),
 }
 
-// BuiltInPolicies are in the order of their names. Nobody may change them.
+// BuiltInPolicies returns the built-in policies, sorted by name. The caller must not modify them.
 func BuiltInPolicies() []*Policy { return builtIn }
 
 func allowing(name, id string, actions ...string) *Policy {
@@ -152,8 +152,7 @@ func allowing(name, id string, actions ...string) *Policy {
 	return &Policy{Account: BuiltInAccount, Name: name, Path: "/", ID: id, Document: document, Version: 1}
 }
 
-// CheckPolicySize rejects the document of a named policy that is too large. Whoever proposes one
-// calls it before parsing.
+// CheckPolicySize rejects a managed policy document that is too large. Proposers call it before parsing the document.
 func CheckPolicySize(document string) *Error {
 	if documentSize(document) > maxPolicySize {
 		return overQuota("PolicySize", maxPolicySize)
@@ -161,7 +160,7 @@ func CheckPolicySize(document string) *Error {
 	return checkLength("policyDocument", document, 1, maxDocument)
 }
 
-// CheckInlineSize is CheckPolicySize for an inline policy of a user.
+// CheckInlineSize rejects an inline policy document that is too large for the user.
 func CheckInlineSize(user, document string) *Error {
 	return cmp.Or(checkLength("policyDocument", document, 1, maxDocument), checkInlineTotal(user, documentSize(document)))
 }

@@ -1,9 +1,9 @@
 package iam
 
-// Reason says why something was refused. Its name is stored, and never changes.
+// Reason identifies why a request was rejected. The values are persisted and must never change.
 type Reason string
 
-// The reasons. Their words, in httpapi/words, show the arguments of each.
+// The reasons for rejecting a request. The message templates in httpapi/words show which arguments each takes.
 const (
 	ReasonOtherRevision        Reason = "OtherRevision"
 	ReasonOtherMasterKey       Reason = "OtherMasterKey"

@@ -2,8 +2,8 @@ package iam
 
 import "slices"
 
-// RequireUser changes nothing. It has its Update refused unless a user still has the ARN and
-// the tags by which the Update was allowed. ARN is in the partition aws, whatever the cluster's is.
+// RequireUser is a precondition and changes nothing. It fails its Update unless the user still has the ARN and tags
+// that were used to authorize the Update. ARN is always in the "aws" partition, regardless of the cluster's partition.
 type RequireUser struct {
 	Account, User, ARN string
 	Tags               []Tag
@@ -19,7 +19,7 @@ func (c RequireUser) apply(d *draft) *Error {
 	return nil
 }
 
-// RequirePolicy is RequireUser for a named policy.
+// RequirePolicy fails its Update unless a managed policy still has the given ARN and tags. See RequireUser.
 type RequirePolicy struct {
 	Account, Policy, ARN string
 	Tags                 []Tag

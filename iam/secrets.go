@@ -1,22 +1,22 @@
 package iam
 
-// Secret is the secret of an access key as it is stored.
+// Secret is the stored form of an access key's secret.
 type Secret struct {
-	MasterKey string // fingerprint of the key that Data is sealed under; empty: Data is the secret
+	MasterKey string // fingerprint of the master key that encrypts Data; empty if Data is plaintext
 	Data      string
 }
 
-// String keeps the secret out of whatever prints a key or a change.
+// String returns a placeholder, so that printing a Key or a Change does not reveal the secret.
 func (Secret) String() string { return "(secret)" }
 
-// GoString does the same for %#v.
+// GoString hides the secret from the %#v verb.
 func (s Secret) GoString() string { return s.String() }
 
 // HasSecrets reports whether any user has a key.
 func (s *State) HasSecrets() bool { return len(s.owners) > 0 }
 
-// MasterKey is the fingerprint of the one key that all secrets are sealed under. It is
-// empty if they are plain, or if there are none.
+// MasterKey returns the fingerprint of the single master key that encrypts all secrets. It returns "" if the secrets
+// are in plaintext or there are none.
 func (s *State) MasterKey() string {
 	if !s.HasSecrets() {
 		return ""
@@ -24,14 +24,14 @@ func (s *State) MasterKey() string {
 	return s.masterKey
 }
 
-// takes reports whether a secret may join the others. The first one chooses the master key.
+// takes reports whether secret uses the same master key as the stored secrets. The first secret may use any key.
 func (s *State) takes(secret Secret) bool { return !s.HasSecrets() || secret.MasterKey == s.masterKey }
 
-// Reseal moves all secrets to another master key. Its Update needs IfRevision, or a key
-// that was replaced meanwhile would get its old secret back.
+// Reseal re-encrypts all secrets under another master key. Its Update must set IfRevision; otherwise an access key that
+// was replaced concurrently would get its old secret back.
 type Reseal struct{ Secrets []KeySecret }
 
-// KeySecret is the secret of the key with an id.
+// KeySecret pairs an access key ID with its secret.
 type KeySecret struct {
 	ID     string
 	Secret Secret

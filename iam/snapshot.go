@@ -5,7 +5,7 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// StateFields writes a State, or reads another one.
+// StateFields encodes from or, if f is reading, decodes and returns a new State.
 func StateFields(f *fields.Walk, from *State) *State {
 	s := *from
 	s.revision = f.U64(s.revision)
@@ -22,7 +22,7 @@ func StateFields(f *fields.Walk, from *State) *State {
 	return &s
 }
 
-// index works out what is not stored, and refuses what no Update leads to.
+// index rebuilds the fields that snapshots omit, and rejects a state that no sequence of Updates could produce.
 func (s *State) index(f *fields.Walk) {
 	f.Check(s.revision > 0, "revisions begin at 1")
 	s.owners, s.masterKey = map[string]*User{}, ""
@@ -41,7 +41,7 @@ func (s *State) index(f *fields.Walk) {
 
 func compareRows[R row](a, b R) int { return a.key().compare(b.key()) }
 
-// shared walks over a row that others may be reading, without writing to it.
+// shared adapts walk to a row pointer. Encoding does not write to the row, which other goroutines may be reading.
 func shared[T any](walk func(*fields.Walk, T) T) func(*fields.Walk, *T) *T {
 	return func(f *fields.Walk, v *T) *T {
 		if f.Reading {

@@ -7,11 +7,10 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// Time is a moment of cluster time.
+// Time is a timestamp in cluster time.
 type Time = clustertime.Time
 
-// State is all identities at one moment. Nobody may change it, or anything that its
-// methods return.
+// State is an immutable view of all identities. Callers must not modify it or anything that its methods return.
 type State struct {
 	revision uint64
 	accounts table[*Account]
@@ -21,20 +20,20 @@ type State struct {
 
 	deletions table[deletion]
 
-	owners    map[string]*User // by the ids of their keys
-	masterKey string           // of all secrets, while there are any
+	owners    map[string]*User // user that owns each access key, by key ID
+	masterKey string           // fingerprint of the key that encrypts all secrets; valid only if secrets exist
 }
 
 // New returns a State without identities.
 func New() *State { return &State{revision: 1, owners: map[string]*User{}} }
 
-// Revision begins at 1, and rises with every Update that does more than note the use of keys.
+// Revision returns a counter that starts at 1 and increases with every Update that has a change other than NoteKeyUse.
 func (s *State) Revision() uint64 { return s.revision }
 
 // IsEmpty reports whether there are no identities of any kind.
 func (s *State) IsEmpty() bool { return len(s.accounts) == 0 && len(s.tokens) == 0 }
 
-// clone is a state whose tables may be changed. Their rows are still shared.
+// clone returns a copy of s whose tables may be modified. The rows are still shared with s.
 func (s *State) clone() *State {
 	next := *s
 	next.accounts = slices.Clone(s.accounts)

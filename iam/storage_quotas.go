@@ -7,8 +7,8 @@ const storageQuotaVersion = 5
 
 // StorageQuotas bound how many messages an account may store. Zero means no limit.
 type StorageQuotas struct {
-	Messages      int // in all of its queues and topics
-	QueueMessages int // in each of its queues
+	Messages      int // total across all of the account's queues and topics
+	QueueMessages int // limit for each of the account's queues
 }
 
 // SetStorageQuotas replaces the storage quotas of an account.
@@ -38,8 +38,8 @@ func storageQuotasFields(f *fields.Walk, q StorageQuotas) StorageQuotas {
 	return q
 }
 
-// Version is the state version that the changes of an update need, or 0 if every version with
-// identities has them.
+// Version returns the state version that the update's changes require, or 0 if every version that supports identities
+// can apply them.
 func (u Update) Version() uint32 {
 	for _, c := range u.Changes {
 		if _, ok := c.(SetStorageQuotas); ok {

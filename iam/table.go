@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// rowKey names a row of a table. The case of the name does not count.
+// rowKey identifies a row of a table. The name is case-insensitive.
 type rowKey struct{ account, name string }
 
 func (k rowKey) compare(other rowKey) int {
@@ -17,7 +17,7 @@ func (k rowKey) compare(other rowKey) int {
 	return CompareNames(k.name, other.name)
 }
 
-// CompareNames is the order of all lists of names: that of ASCII in lower case.
+// CompareNames compares names bytewise after lowercasing ASCII letters. All lists of names are sorted in this order.
 func CompareNames(a, b string) int {
 	for i := range min(len(a), len(b)) {
 		if order := cmp.Compare(lower(a[i]), lower(b[i])); order != 0 {
@@ -36,14 +36,14 @@ func lower(c byte) byte {
 
 type row interface{ key() rowKey }
 
-// table is rows in the order of their keys.
+// table is a slice of rows sorted by key.
 type table[R row] []R
 
 func (t table[R]) search(k rowKey) (int, bool) {
 	return slices.BinarySearchFunc(t, k, func(r R, k rowKey) int { return r.key().compare(k) })
 }
 
-// get returns the zero value if there is no such row.
+// get returns the row with key k, or the zero value if there is none.
 func (t table[R]) get(k rowKey) (r R) {
 	if i, found := t.search(k); found {
 		r = t[i]
@@ -58,7 +58,7 @@ func (t table[R]) of(account string) []R {
 	return t[from:to:to]
 }
 
-// put adds or replaces a row, in t's memory.
+// put adds or replaces a row. It modifies t's backing array.
 func (t table[R]) put(r R) table[R] {
 	i, found := t.search(r.key())
 	if !found {
@@ -68,7 +68,7 @@ func (t table[R]) put(r R) table[R] {
 	return t
 }
 
-// remove takes out a row if it is there, in t's memory.
+// remove deletes the row with key k, if there is one. It modifies t's backing array.
 func (t table[R]) remove(k rowKey) table[R] {
 	if i, found := t.search(k); found {
 		return slices.Delete(t, i, i+1)

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// Tag labels a user or a policy. The case of its key does not count.
+// Tag labels a user or a policy. Its key is case-insensitive.
 type Tag struct{ Key, Value string }
 
 func (t Tag) key() rowKey { return rowKey{name: t.Key} }
 
-// TagUser removes tags of a user by their keys, and then sets others.
+// TagUser removes the user's tags whose keys are in Remove, and then adds or replaces the tags in Set.
 type TagUser struct {
 	Account, User string
 	Set           []Tag
@@ -26,7 +26,7 @@ func (c TagUser) apply(d *draft) *Error {
 	return err
 }
 
-// TagPolicy is TagUser for a named policy.
+// TagPolicy removes and sets the tags of a managed policy, as TagUser does for a user.
 type TagPolicy struct {
 	Account, Policy string
 	Set             []Tag
@@ -42,13 +42,13 @@ func (c TagPolicy) apply(d *draft) *Error {
 	return err
 }
 
-// CheckTags rejects tags that no user or policy can be given.
+// CheckTags returns an error if tags is not a valid tag set for a user or policy.
 func CheckTags(tags []Tag) *Error {
 	_, err := retag(nil, tags, nil)
 	return err
 }
 
-// retag returns a changed copy of tags.
+// retag returns a copy of tags with the keys in remove deleted and the tags in set added or replaced.
 func retag(tags table[Tag], set []Tag, remove []string) ([]Tag, *Error) {
 	tags = slices.Clone(tags)
 	for _, key := range remove {

@@ -5,20 +5,20 @@ import "crypto/sha256"
 // Scope is what a token may do on the admin port.
 type Scope string
 
-// The scopes. Each includes those before it.
+// The token scopes. Each includes the permissions of the scopes listed before it.
 const (
 	ScopeMetrics Scope = "metrics"
 	ScopeRead    Scope = "read"
 	ScopeAdmin   Scope = "admin"
 )
 
-// Token is a bearer token of the admin port. Its text is not kept.
+// Token is a bearer token for the admin port. Only a hash of the token string is stored.
 type Token struct {
 	ID      string
-	Hash    [sha256.Size]byte // of its text
+	Hash    [sha256.Size]byte // SHA-256 of the token string
 	Scope   Scope
 	Created Time
-	Expires Time // 0: never
+	Expires Time // 0 if the token never expires
 }
 
 func (t *Token) key() rowKey { return rowKey{name: t.ID} }
@@ -33,7 +33,7 @@ func (s *State) Token(hash [sha256.Size]byte) *Token {
 	return nil
 }
 
-// Tokens are in the order of their ids.
+// Tokens returns all tokens, sorted by ID.
 func (s *State) Tokens() []*Token { return s.tokens }
 
 // AddToken adds a Token.

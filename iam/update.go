@@ -7,38 +7,37 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Update is the one command of this package. It makes all of its changes, in their order,
-// or none.
+// Update is the only command of this state machine. It applies its changes in order and atomically: all or none.
 type Update struct {
-	IfRevision uint64 // refuse unless the state has this revision; 0: any
+	IfRevision uint64 // if nonzero, the update fails unless the state has this revision
 	Changes    []Change
 }
 
-// Change is a part of an Update.
+// Change is a single modification within an Update.
 type Change interface {
 	apply(*draft) *Error
 	walk(*fields.Walk) Change
 }
 
-// Updated is the result of an Update. Sessions keep it, so it holds no secret.
+// Updated is the result of an Update. Client sessions store results, so it must not contain secrets.
 type Updated struct {
 	Revision      uint64
 	At            Time
-	ID            string // of the user or policy that was created last
-	PolicyVersion int    // that the last UpdatePolicy made
+	ID            string // ID of the last user or policy that the Update created
+	PolicyVersion int    // version produced by the last UpdatePolicy in the Update
 }
 
-// Moment is what an Update knows of the world.
+// Moment holds the inputs to Apply that come from outside this package's state.
 type Moment struct {
 	Now     Time
-	Version uint32 // of the state
-	// DefaultAccount is the cluster's own, which needs no CreateAccount.
+	Version uint32 // state version in effect
+	// DefaultAccount is the ID of the cluster's default account, which needs no CreateAccount.
 	DefaultAccount string
-	// HasResources reports whether an account owns queues, topics or other resources. Nil: none does.
+	// HasResources reports whether an account owns queues, topics or other resources. If nil, no account does.
 	HasResources func(account string) bool
 }
 
-// draft is a state in the making, which nobody else sees yet.
+// draft is the new State that Apply is building. It is not yet visible to readers.
 type draft struct {
 	*State
 	at           Moment
@@ -46,7 +45,7 @@ type draft struct {
 	result       Updated
 }
 
-// Apply returns the state after u; s itself if u is refused.
+// Apply returns the state that results from u. If u is rejected, it returns s unchanged and an error.
 func (s *State) Apply(at Moment, u Update) (*State, Updated, *Error) {
 	if u.IfRevision != 0 && u.IfRevision != s.revision {
 		return s, Updated{}, refuse(ConcurrentModification, ReasonOtherRevision)
@@ -64,7 +63,7 @@ func (s *State) Apply(at Moment, u Update) (*State, Updated, *Error) {
 	return d.State, d.result, nil
 }
 
-// mintID makes a unique id in AWS's form. What is deleted and made again gets another one.
+// mintID generates a unique ID in AWS's format. An entity that is deleted and recreated gets a different ID.
 func (d *draft) mintID(prefix string, k rowKey) string {
 	const alphabet, length = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567", 17
 	sum := sha256.Sum256(fmt.Appendln(nil, d.revision, int64(d.at.Now), d.result.ID, k.account, k.name))

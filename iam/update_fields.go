@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// changeKinds numbers the changes in the log. As with the kinds of commands, a number is
-// never used again, and the fields of a change stay as they are.
+// changeKinds assigns each type of Change its number in the Raft log encoding. As with command kinds, a number must
+// never be reused, and the encoded fields of a change must never be altered.
 var changeKinds = [...]changeKind{
 	kindOf[CreateAccount](1),
 	kindOf[UpdateAccount](2),
@@ -49,7 +49,7 @@ func kindOf[C Change](number byte) changeKind {
 	return changeKind{number, zero, func(c Change) bool { _, ok := c.(C); return ok }}
 }
 
-// ChangeNames are the kinds of an Update's changes, for those who read the log.
+// ChangeNames returns the type names of the Update's changes, for displaying log entries.
 func (u Update) ChangeNames() (names []string) {
 	for _, c := range u.Changes {
 		names = append(names, strings.TrimPrefix(fmt.Sprintf("%T", c), "iam."))
@@ -59,7 +59,7 @@ func (u Update) ChangeNames() (names []string) {
 
 var errChange = errors.New("unknown kind of change")
 
-// UpdateFields writes or reads an Update.
+// UpdateFields encodes or decodes an Update.
 func UpdateFields(f *fields.Walk, u Update) Update {
 	u.IfRevision = f.U64(u.IfRevision)
 	u.Changes = fields.Slice(f, u.Changes, changeFields)
@@ -91,7 +91,7 @@ func readChange(f *fields.Walk) Change {
 	return nil
 }
 
-// UpdatedFields writes or reads an Updated.
+// UpdatedFields encodes or decodes an Updated.
 func UpdatedFields(f *fields.Walk, u Updated) Updated {
 	u.Revision = f.U64(u.Revision)
 	u.At = fields.Time(f, u.At)

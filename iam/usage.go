@@ -7,15 +7,15 @@ var (
 	kindPolicies = &usage.Kind{Name: "managed policies", Class: usage.Definitions, Itemized: true}
 )
 
-// Estimated bytes of memory, besides texts.
+// Estimated memory per object in bytes, excluding the contents of strings.
 const (
 	userMemory       = 300
 	policyMemory     = 250
 	keyMemory        = 250
-	attachmentMemory = 32 // an attachment
+	attachmentMemory = 32 // per policy attached to a user
 )
 
-// Usage computes what each account holds. Like an update, it takes time for every identity.
+// Usage computes the identity counts and memory of each account. Like Apply, it is linear in the number of identities.
 func (s *State) Usage() (ledger usage.Ledger) {
 	for _, u := range s.users {
 		memory := userMemory + len(u.Name) + len(u.Path) + tagsMemory(u.Tags) + len(u.Keys)*keyMemory + len(u.Attached)*attachmentMemory
@@ -41,14 +41,14 @@ func tagsMemory(tags []Tag) (n int) {
 	return n
 }
 
-// Defines returns the account in which an update that Grows first creates a user or a managed
-// policy, or "" if it creates none.
+// Defines returns the account of the first user or managed policy that u creates. It returns "" if u creates neither,
+// or if u.Grows is false.
 func (u Update) Defines() string {
 	if !u.Grows() {
 		return ""
 	}
 	for _, c := range u.Changes {
-		switch c := c.(type) { // the others add little to a user or policy that exists
+		switch c := c.(type) { // other changes add little to an existing user or policy
 		case CreateUser:
 			return c.Account
 		case CreatePolicy:
@@ -58,15 +58,15 @@ func (u Update) Defines() string {
 	return ""
 }
 
-// Grows reports whether an update should wait under backpressure: it adds to the state and revokes
-// nothing. An update is atomic, so one that replaces a key passes as a whole.
+// Grows reports whether an update should wait under backpressure, which is the case if it adds to the state and revokes
+// nothing. Updates are atomic, so an update that replaces a key (an add and a delete) is exempt as a whole.
 func (u Update) Grows() bool {
 	adds := false
 	for _, c := range u.Changes {
 		switch c := c.(type) {
 		case DeleteAccount, DeleteUser, DeleteKey, DeleteToken, DeletePolicy, DeleteUserPolicy, DetachPolicy:
 			return false
-		case PutUserPolicy, AttachPolicy: // a Deny is a usual way to lock a user out
+		case PutUserPolicy, AttachPolicy: // not counted as growth: a Deny policy is a common way to lock a user out
 		case SetKeyActive:
 			if !c.Active {
 				return false

@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/internal/pure/semantics"
 )
 
-// PoliciesOf returns all that decide for a user of s: the inline ones, then the attached ones.
+// PoliciesOf returns all policies that apply to u, a user of s: inline policies first, then attached policies.
 func (s *State) PoliciesOf(u *User) []*Policy {
 	policies := slices.Clone(u.Inline)
 	for _, name := range u.Attached {
@@ -16,12 +16,12 @@ func (s *State) PoliciesOf(u *User) []*Policy {
 	return policies
 }
 
-// InlinePolicy returns nil if there is none.
+// InlinePolicy returns the user's inline policy with the given name, or nil if there is none.
 func (u *User) InlinePolicy(name string) *Policy {
 	return table[*Policy](u.Inline).get(rowKey{name: name})
 }
 
-// AttachPolicy attaches a named policy to a user. Twice is as once.
+// AttachPolicy attaches a managed policy to a user. It is idempotent.
 type AttachPolicy struct{ Account, User, Policy string }
 
 func (c AttachPolicy) apply(d *draft) *Error {
@@ -58,7 +58,7 @@ func (c DetachPolicy) apply(d *draft) *Error {
 	return nil
 }
 
-// PutUserPolicy adds or replaces an inline policy. Whoever proposes it has parsed the document.
+// PutUserPolicy adds or replaces an inline policy. The proposer must have validated the document by parsing it.
 type PutUserPolicy struct{ Account, User, Policy, Document string }
 
 func (c PutUserPolicy) apply(d *draft) *Error {

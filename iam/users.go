@@ -7,41 +7,41 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// User is a person or program in an account.
+// User is an IAM user: a person or application in an account.
 type User struct {
 	Account  string
-	Name     string // unique in the account without regard to case
+	Name     string // unique in the account, ignoring case
 	Path     string // begins and ends with a slash
-	ID       string // AIDA…
+	ID       string // unique ID with the prefix AIDA, as in AWS
 	Created  Time
-	Tags     []Tag     // in the order of their keys
+	Tags     []Tag     // sorted by key
 	Keys     []Key     // oldest first
-	Inline   []*Policy // in the order of their names; each has Name and Document only
-	Attached []string  // names for State.Policy, in order
+	Inline   []*Policy // sorted by name; only Name, Document and Legacy are set
+	Attached []string  // sorted names of the attached policies; look them up with State.Policy
 
-	// Revision is that of the state when the user, its keys or any of its policies last
-	// changed. A decision about the user holds as long as it stays.
+	// Revision is the state's revision at the last change to the user, its keys or any of its policies. An
+	// authorization decision about the user remains valid while Revision is unchanged.
 	Revision uint64
 }
 
 func (u *User) key() rowKey { return rowKey{u.Account, u.Name} }
 
-// ARN names the user in the partition aws.
+// ARN returns the user's ARN in the "aws" partition.
 func (u *User) ARN() string { return u.ARNIn(arns.Default) }
 
-// ARNIn names the user in a partition.
+// ARNIn returns the user's ARN in the given partition.
 func (u *User) ARNIn(p arns.Partition) string { return p.IAM(u.Account, "user"+u.Path+u.Name) }
 
-// User returns nil if there is none.
+// User returns the account's user with the given name, or nil if there is none.
 func (s *State) User(account, name string) *User { return s.users.get(rowKey{account, name}) }
 
-// Users are those of an account, in the order of their names.
+// Users returns the users of an account, sorted by name.
 func (s *State) Users(account string) []*User { return s.users.of(account) }
 
 // HasUsers reports whether any account has a user.
 func (s *State) HasUsers() bool { return len(s.users) > 0 }
 
-// editUser replaces a user by a copy, which the caller may change.
+// editUser replaces a user with a copy that has the next Revision, and returns the copy for the caller to modify.
 func (d *draft) editUser(account, name string) (*User, *Error) {
 	old := d.User(account, name)
 	if old == nil {
@@ -52,7 +52,7 @@ func (d *draft) editUser(account, name string) (*User, *Error) {
 	return u, nil
 }
 
-// copyUser is editUser for a change that no decision depends on.
+// copyUser is like editUser but keeps Revision, for changes that do not affect authorization decisions.
 func (d *draft) copyUser(old *User) *User {
 	u := *old
 	u.Keys, u.Inline, u.Attached = slices.Clone(u.Keys), slices.Clone(u.Inline), slices.Clone(u.Attached)
@@ -63,7 +63,7 @@ func (d *draft) copyUser(old *User) *User {
 	return &u
 }
 
-// addUser puts in a user whose name is to be new.
+// addUser validates and inserts a user. It fails if the name is already taken.
 func (d *draft) addUser(u *User) *Error {
 	if err := cmp.Or(checkName("userName", u.Name, maxUserName), checkPath(u.Path), d.needAccount(u.Account)); err != nil {
 		return err
@@ -81,7 +81,7 @@ func (d *draft) addUser(u *User) *Error {
 // CreateUser adds a user without keys and policies.
 type CreateUser struct {
 	Account, User string
-	Path          string // empty: "/"
+	Path          string // defaults to "/"
 	Tags          []Tag
 }
 
@@ -95,7 +95,7 @@ func (c CreateUser) apply(d *draft) *Error {
 	return d.addUser(u)
 }
 
-// UpdateUser gives a user the name and the path that are not empty, and so another ARN.
+// UpdateUser changes a user's name or path, and therefore its ARN. An empty NewName or NewPath keeps the old value.
 type UpdateUser struct{ Account, User, NewName, NewPath string }
 
 func (c UpdateUser) apply(d *draft) *Error {
@@ -111,7 +111,7 @@ func (c UpdateUser) apply(d *draft) *Error {
 // DeleteUser removes a user.
 type DeleteUser struct {
 	Account, User string
-	Force         bool // also if it has keys or policies
+	Force         bool // delete the user even if it has keys or policies
 }
 
 func (c DeleteUser) apply(d *draft) *Error {

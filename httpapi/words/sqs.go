@@ -2,23 +2,23 @@ package words
 
 import "holdfast.internal/sqs"
 
-// Form is where a refusal of SQS stands. AWS words a few differently in each.
+// Form is the kind of response that carries an SQS error. AWS words a few errors differently depending on the form.
 type Form int
 
-// The forms of a refusal.
+// The kinds of response that can carry an SQS error.
 const (
 	JSON       Form = iota // the error of a request in the JSON protocol
 	Query                  // the error of a request in the Query protocol
-	BatchEntry             // a failed entry of a batch, in either
+	BatchEntry             // a failed entry of a batch response, in either protocol
 )
 
-// Call is what only the node that has the request knows of it.
+// Call holds the request details that an error message needs but that only the receiving node knows.
 type Call struct {
 	Form   Form
-	Handle string // {handle}: the receipt handle as the client wrote it
+	Handle string // receipt handle as the client sent it; fills the {handle} placeholder
 }
 
-// Answer is the code and the text with which the call is refused.
+// Answer returns the error code and message to send to the client for e.
 func (c Call) Answer(e *sqs.Error) (sqs.Code, string) {
 	code, text := e.Code, sqsTexts[e.Reason]
 	if v, ok := sqsVariants[e.Reason]; ok && v.form == c.Form {
@@ -30,14 +30,14 @@ func (c Call) Answer(e *sqs.Error) (sqs.Code, string) {
 	return code, fill(text, e.Args, map[string]string{"handle": c.Handle})
 }
 
-// SQS is the text of a refusal outside of a call of the API.
+// SQS returns the message of an SQS error for use outside an API response.
 func SQS(e *sqs.Error) string {
 	_, text := Call{}.Answer(e)
 	return text
 }
 
-// sqsVariants take the place of sqsTexts in one form (for a message that is too long,
-// AWS recordings test_send_oversized_message and test_send_batch_message_size).
+// sqsVariants overrides the code and the sqsTexts message of a reason in one Form. The variant for oversized messages
+// comes from the AWS recordings test_send_oversized_message and test_send_batch_message_size.
 var sqsVariants = map[sqs.Reason]struct {
 	form Form
 	code sqs.Code
@@ -49,14 +49,14 @@ var sqsVariants = map[sqs.Reason]struct {
 	sqs.ReasonMessageGone:    {BatchEntry, sqs.ReceiptHandleIsInvalid, "Message does not exist or is not available for visibility timeout change"},
 }
 
-// Beginnings that several texts share.
+// Prefixes shared by several error messages.
 const (
 	redrive      = "Value {0} for parameter RedrivePolicy is invalid. Reason: "
 	redriveAllow = "Value {0} for parameter RedriveAllowPolicy is invalid. Reason: Amazon SQS can't create the redrive allow policy. "
 )
 
 var sqsTexts = map[sqs.Reason]string{
-	// Any request.
+	// Errors that any request can cause.
 	sqs.ReasonMissingParameter:     "The request must contain the parameter {0}.",
 	sqs.ReasonAccessDenied:         "Access to the resource {0}/ is denied.",
 	sqs.ReasonMaxResultsRange:      "Value for parameter MaxResults is invalid. Reason: MaxResults must be an integer between 1 and 1000.",
@@ -75,7 +75,7 @@ var sqsTexts = map[sqs.Reason]string{
 	sqs.ReasonPurgeInProgress:  "Only one PurgeQueue operation on {0} is allowed every {1} seconds.",
 	sqs.ReasonQueueDamaged:     "The queue was damaged by an internal error and can only be inspected and deleted.",
 
-	// The attributes of queues.
+	// Queue attributes.
 	sqs.ReasonUnknownAttribute:          "Unknown Attribute {0}.",
 	sqs.ReasonBadAttributeValue:         "Invalid value for the parameter {0}.",
 	sqs.ReasonAttributeNeedsFIFO:        "You can specify the {0} only when FifoQueue is set to true.",
@@ -83,7 +83,7 @@ var sqsTexts = map[sqs.Reason]string{
 	sqs.ReasonThroughputNeedsGroupScope: "The perMessageGroupId value is allowed only when the value for DeduplicationScope is messageGroup",
 	sqs.ReasonQueueTypeFixed:            "Invalid value for the parameter FifoQueue. Reason: Modifying queue type is not supported.",
 
-	// Tags.
+	// Quotas and tags.
 	sqs.ReasonTooManyQueues:      "Account {0} has reached its quota of queues, which is {1}.",
 	sqs.ReasonQueueFull:          "Queue {0}/{1} has reached its storage quota of {2} messages. Consume or purge messages, and then send again.",
 	sqs.ReasonAccountFull:        "Account {0} has reached its storage quota of {1} messages. Consume or purge messages, and then send again.",
@@ -140,7 +140,7 @@ var sqsTexts = map[sqs.Reason]string{
 	sqs.ReasonBadEntryID:      "A batch entry id can only contain alphanumeric characters, hyphens and underscores. It can be at most 80 letters long.",
 	sqs.ReasonRepeatedEntryID: "Id {0} repeated.",
 
-	// Sending.
+	// Sending messages.
 	sqs.ReasonMessageTooLong:         "One or more parameters are invalid. Reason: Message must be shorter than {0} bytes.",
 	sqs.ReasonBodyCharacters:         "Invalid binary character '#x{0}' was found in the message body, the set of allowed characters is #x9 | #xA | #xD | [#x20-#xD7FF] | [#xE000-#xFFFD] | [#x10000-#x10FFFF].",
 	sqs.ReasonDelayRange:             "Value {0} for parameter DelaySeconds is invalid. Reason: DelaySeconds must be >= 0 and <= 900.",
@@ -152,7 +152,7 @@ var sqsTexts = map[sqs.Reason]string{
 	sqs.ReasonBadIDInEntry:           "{0} can only include alphanumeric and punctuation characters. 1 to 128 in length",
 	sqs.ReasonEntryForOtherType:      "The request include parameter that is not valid for this queue type",
 
-	// The attributes of messages.
+	// Message attributes.
 	sqs.ReasonTooManyAttributes:        "Number of message attributes [{0}] exceeds the allowed maximum [{1}].",
 	sqs.ReasonAttributeRepeated:        "Message (user) attribute name '{0}' already exists.",
 	sqs.ReasonAttributeNameEmpty:       "The request must contain non-empty message (user) attribute names.",
@@ -204,7 +204,7 @@ var sqsTexts = map[sqs.Reason]string{
 	sqs.ReasonTaskNotActive:       "Only active tasks can be cancelled.",
 	sqs.ReasonTaskMaxResultsRange: "Value for parameter MaxResults is invalid. Reason: You must enter a number that's between 1 and 10.",
 
-	// Changes on a condition, which AWS does not offer.
+	// Conditional changes, which AWS does not offer.
 	sqs.ReasonQueueDeletedSince:    "The queue was deleted, and possibly recreated, after it was last read.",
 	sqs.ReasonMessageLeftSince:     "Message number {0} has left the queue since it was listed.",
 	sqs.ReasonMessageReceivedSince: "Message number {0} was received meanwhile.",

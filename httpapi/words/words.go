@@ -9,8 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Describe is the code and the text of a refusal of any service, and the text of
-// any other error.
+// Describe returns "code: message" for an SQS, SNS or IAM error, and err.Error() for any other error.
 func Describe(err error) string {
 	if e, ok := errors.AsType[*sqs.Error](err); ok {
 		return string(e.Code) + ": " + SQS(e)
@@ -24,8 +23,8 @@ func Describe(err error) string {
 	return err.Error()
 }
 
-// fill puts arguments and named values into a text. It reads the text once, so that
-// nothing in a value means anything. What has no value is left out.
+// fill replaces the {0} and {name} placeholders in text with args and named values. It makes a single pass, so braces
+// inside a value are not expanded. A placeholder without a value is dropped.
 func fill(text string, args []string, named map[string]string) string {
 	var b strings.Builder
 	for text != "" {
@@ -42,7 +41,8 @@ func fill(text string, args []string, named map[string]string) string {
 	return b.String()
 }
 
-// unknown words a reason that a newer node gave, or a refusal of format 1, which has none.
+// unknown returns a generic message for a reason that has no text here because a newer node produced it, or for an
+// error stored in format 1, which has no reason.
 func unknown(reason string, args []string) string {
 	if reason == "" {
 		return "The request was refused."

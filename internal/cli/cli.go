@@ -20,9 +20,9 @@ import (
 	"holdfast.internal/internal/cli/workcmd"
 )
 
-// grammar is the command line. Every flag has a twin in the environment,
-// HOLDFAST_ and its name in upper case, but for switches such as --force: left in a
-// shell, they would change what a later command does.
+// grammar defines the command line for kong. Every flag can also be set by an environment variable: HOLDFAST_ followed
+// by the flag name in upper case. Switches such as --force are exempt, because a variable left set in a shell would
+// change what a later command does.
 type grammar struct {
 	Serve      servecmd.ServeCommand      `cmd:"" help:"Run a Holdfast node."`
 	Settings   clustercmd.SettingsCommand `cmd:"" help:"Show or change cluster-wide settings."`
@@ -59,8 +59,7 @@ type grammar struct {
 	Version    versionCommand             `cmd:"" help:"Print the version (also: --version)."`
 }
 
-// Run executes one command line and returns the exit code. Cancelling ctx is
-// what SIGTERM is to a process.
+// Run executes one command line and returns the exit code. Cancelling ctx has the same effect as SIGTERM.
 func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	parsed, done, err := parse(args, stdout, stderr)
 	if done {
@@ -81,13 +80,13 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	return cmdutil.ExitCode(err)
 }
 
-// parse turns a command line into a command that is ready to Run. done says
-// that the line asked for help only, which is written.
+// parse turns a command line into a command that is ready to run. done is true if the arguments only asked for help,
+// which has then already been printed.
 func parse(args []string, stdout, stderr io.Writer) (parsed *kong.Context, done bool, err error) {
 	if len(args) == 0 {
 		return nil, false, cmdutil.UsageError("no command given: run holdfast --help to list the commands, or holdfast serve to start a node")
 	}
-	if args[0] == "--version" { // no flag of the grammar, where every command would inherit it
+	if args[0] == "--version" { // not declared as a root flag, because every subcommand would inherit it
 		args = append([]string{"version"}, args[1:]...)
 	}
 	if args[0] == "help" {

@@ -19,7 +19,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// The scripts know nothing of the grammar. They ask the program, so they outlast its upgrades.
+// completionScripts holds the shell scripts. They call the binary for candidates, so they stay valid after upgrades.
 //
 //go:embed completions
 var completionScripts embed.FS
@@ -47,11 +47,11 @@ func (c *completionCommand) Run(out *cmdutil.Console) error {
 	return err
 }
 
-// completeFiles, in place of candidates, has the shell offer names of files.
+// completeFiles is printed instead of candidates to make the shell complete file names.
 const completeFiles = ":files"
 
-// completeCommand is what the scripts call. It reads a command line up to the cursor from
-// stdin, and writes a line for each candidate: the word and, after a tab, its description.
+// completeCommand is the hidden command that the completion scripts call. It reads the command line up to the cursor
+// from stdin, and prints one line per candidate: the word, a tab and its description.
 type completeCommand struct {
 	adminclient.OneNode
 	Account         string        `help:"Account whose queue and topic names are completed."`
@@ -79,7 +79,7 @@ func (c *completeCommand) Run(out *cmdutil.Console, parsed *kong.Context) error 
 	return nil
 }
 
-// candidates are what may stand at the cursor, however it begins.
+// candidates returns the words that are valid at the cursor. The caller filters them by the prefix typed so far.
 func (c *completeCommand) candidates(ctx context.Context, line partialLine) (list []string) {
 	switch {
 	case line.command == nil:
@@ -101,11 +101,11 @@ func (c *completeCommand) candidates(ctx context.Context, line partialLine) (lis
 	return list
 }
 
-// plainName needs no quotes in any shell. The names of all queues and topics are such.
+// plainName matches names that need no quoting in any shell, which includes all queue and topic names.
 var plainName = regexp.MustCompile(`^[\w.-]+$`)
 
-// names asks a node for the list that the argument's tag "complete" names. Whatever goes
-// wrong, there are just no names: somebody is typing.
+// names fetches resource names from the admin route given by the argument's "complete" struct tag. On any error it
+// silently returns no names, because the user is in the middle of typing.
 func (c *completeCommand) names(ctx context.Context, line partialLine) (names []string) {
 	ctx, cancel := context.WithTimeout(ctx, c.CompleteTimeout)
 	defer cancel()
@@ -120,7 +120,7 @@ func (c *completeCommand) names(ctx context.Context, line partialLine) (names []
 	if adminclient.Call(ctx, http.MethodGet, target, nil, c.CompleteTimeout, &response) != nil {
 		return nil
 	}
-	if json.Unmarshal(response, &page) != nil { // queues and topics are a plain array
+	if json.Unmarshal(response, &page) != nil { // the queue and topic routes return a plain array, not a page
 		_ = json.Unmarshal(response, &page.Items)
 	}
 	for _, item := range page.Items {

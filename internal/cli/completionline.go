@@ -11,15 +11,15 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// partialLine is a command line that is being typed, which kong would refuse.
+// partialLine is a parsed command line that is still being typed, and that kong would reject as incomplete.
 type partialLine struct {
-	command *kong.Node        // the innermost so far; nil if there is none of that name
-	flags   map[string]string // values so far
+	command *kong.Node        // deepest subcommand typed so far; nil if the command is unknown
+	flags   map[string]string // flag values typed so far, by flag name
 	value   *kong.Value       // the flag or argument whose value is at the cursor, if any
-	prefix  string            // what stands before the cursor, without --flag=
+	prefix  string            // part of the current word before the cursor, without any leading --flag=
 }
 
-// readPartialLine reads text, which begins with the program's name and ends at the cursor.
+// readPartialLine parses text, which starts with the binary's name and ends at the cursor.
 func readPartialLine(root *kong.Node, text string) partialLine {
 	words := shellWords(text)
 	if len(words) < 2 {
@@ -56,7 +56,7 @@ func readPartialLine(root *kong.Node, text string) partialLine {
 	return line
 }
 
-// flagWithValue finds a flag as it is typed; nil if there is none, or it is a switch.
+// flagWithValue looks up a flag by its typed form (--name or -n). It returns nil for unknown and boolean flags.
 func (l partialLine) flagWithValue(typed string) *kong.Value {
 	for _, flag := range slices.Concat(l.command.AllFlags(false)...) {
 		if (typed == "--"+flag.Name || typed == "-"+string(flag.Short)) && !flag.IsBool() {
@@ -66,7 +66,7 @@ func (l partialLine) flagWithValue(typed string) *kong.Value {
 	return nil
 }
 
-// argument is the one at a position; nil if the command has fewer.
+// argument returns the positional argument at the given position, or nil if the command has too few.
 func (l partialLine) argument(position int) *kong.Value {
 	for i, argument := range l.command.Positional {
 		if i == position || argument.IsCumulative() {

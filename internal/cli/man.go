@@ -58,7 +58,7 @@ func writeManPages(dir string, pages []*manPage, date time.Time) error {
 	return nil
 }
 
-// manDate is that of a reproducible build, or else of the commit, or else today.
+// manDate returns the date of the man pages: SOURCE_DATE_EPOCH if set, else the commit time, else the current time.
 func manDate() (time.Time, error) {
 	if epoch := os.Getenv("SOURCE_DATE_EPOCH"); epoch != "" {
 		seconds, err := strconv.ParseInt(epoch, 10, 64)
@@ -79,7 +79,7 @@ func manDate() (time.Time, error) {
 
 const configPageName = "holdfast.yaml"
 
-// manPages are the overview, a page for each command, and that of the config file.
+// manPages returns the overview page, one page per command, and the page of the config file.
 func manPages(app *kong.Application) []*manPage {
 	pages := []*manPage{overviewPage(app)}
 	for _, command := range app.Children {
@@ -176,7 +176,7 @@ func configPage(serve *kong.Node) *manPage {
 	return p
 }
 
-// describeFlags goes through a command's flags as --help does: each group under its title.
+// describeFlags calls describe for each visible flag of a command, grouped under titles as in --help.
 func describeFlags(p *manPage, command *kong.Node, describe func(*kong.Flag)) {
 	var titles []string
 	groups := map[string][]*kong.Flag{}

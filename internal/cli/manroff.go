@@ -9,11 +9,11 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// manPage is a page in the language of man(7). Its methods take plain text.
+// manPage builds a page in man(7) markup. Its methods take plain text and escape it.
 type manPage struct {
 	name, section string
 	lines         []string
-	afterHeading  bool // where a paragraph begins by itself
+	afterHeading  bool // the last line is a heading, so the next paragraph needs no .PP
 }
 
 func newManPage(name, section, summary string) *manPage {
@@ -23,7 +23,7 @@ func newManPage(name, section, summary string) *manPage {
 	return p
 }
 
-// source is the whole page. It is neither hyphenated nor justified, which would tear flags apart.
+// source returns the page's roff source. Hyphenation and justification are off because they would split flag names.
 func (p *manPage) source(date time.Time) []byte {
 	return fmt.Appendf(nil, ".TH %s %s %s \"Holdfast %s\" \"Holdfast Manual\"\n.nh\n.ad l\n%s\n",
 		strings.ToUpper(p.name), p.section, date.UTC().Format(time.DateOnly), roffEscape(cmdutil.BuildVersion()), strings.Join(p.lines, "\n"))
@@ -41,7 +41,7 @@ func (p *manPage) subheading(title string) {
 	p.afterHeading = true
 }
 
-// text adds paragraphs. An indented one is an example, which keeps its lines.
+// text adds paragraphs separated by blank lines. An indented paragraph is an example and keeps its line breaks.
 func (p *manPage) text(text string) {
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
 		if !p.afterHeading {
@@ -64,7 +64,7 @@ func (p *manPage) item(term, description string) {
 	p.fill(description)
 }
 
-// fill adds running text in lines as short as mandoc wants them.
+// fill adds running text, wrapped to the source line length that mandoc expects.
 func (p *manPage) fill(text string) {
 	const width = 78
 	line := ""
@@ -80,7 +80,7 @@ func (p *manPage) fill(text string) {
 	}
 }
 
-// roffNames are for the characters that roff would obey, or replace with typographic ones.
+// roffNames holds escapes for the characters that roff would interpret or replace with typographic variants.
 var roffNames = map[rune]string{'\\': `\e`, '-': `\-`, '"': `\(dq`, '\'': `\(aq`, '`': `\(ga`, '~': `\(ti`, '^': `\(ha`}
 
 func roffEscape(text string) string {

@@ -8,7 +8,7 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// commandSynonyms lists, for a command, the words that users try in its place.
+// commandSynonyms maps a command to the words that users are likely to type instead of its name.
 var commandSynonyms = map[string][]string{
 	"serve":           {"start", "run", "server", "up"},
 	"status":          {"health", "info", "stats", "cluster", "node"},
@@ -31,8 +31,8 @@ var commandSynonyms = map[string][]string{
 	"snapshot verify": {"check"},
 }
 
-// explainUnknownCommand returns an error that leads to the right command if args name one that does
-// not exist, and nil otherwise.
+// explainUnknownCommand returns an error that suggests the right command if args name an unknown command. It returns
+// nil if the command exists or there is nothing to suggest.
 func explainUnknownCommand(app *kong.Application, args []string) error {
 	if len(args) > 0 && args[0] == "--help" {
 		args = args[1:]

@@ -16,17 +16,17 @@ import (
 	"holdfast.internal/internal/httpapi/awsclient"
 )
 
-// MaxResponseSize bounds what is read from an admin port.
+// MaxResponseSize is the maximum number of bytes read from an admin port response.
 const MaxResponseSize = 64 << 20
 
-// ReadTimeout is how long a look at a node may take.
+// ReadTimeout is the timeout for read-only requests to a node.
 const ReadTimeout = 10 * time.Second
 
-// ErrSilent says that a node has not answered in time.
+// ErrSilent indicates that a node did not respond in time.
 var ErrSilent = errors.New("does not respond")
 
-// URL accepts an admin port as a URL or, as serve takes it, HOST:PORT. Of a list it takes the
-// first address; see WithFailover for the others.
+// URL converts an admin address, given as a URL or as HOST:PORT, to a base URL. If address is a comma-separated list,
+// URL uses the first element; see WithFailover for the others.
 func URL(address string) string {
 	address, _, _ = strings.Cut(address, ",")
 	address = strings.TrimSpace(address)
@@ -36,9 +36,9 @@ func URL(address string) string {
 	return strings.TrimSuffix(address, "/")
 }
 
-// Call does one request on an admin port and decodes the JSON response into answer, unless
-// that is nil. The body of a POST is JSON. An error response becomes an error with the server's
-// text. The timeout applies to each address that is tried.
+// Call sends one request to an admin port and decodes the JSON response into result, unless result is nil. The body of
+// a POST must be JSON. An error response is returned as an error with the server's message. The timeout applies
+// separately to each address that is tried.
 func Call(ctx context.Context, method, url string, body io.Reader, timeout time.Duration, result any) error {
 	request, err := http.NewRequestWithContext(ctx, method, url, body)
 	if err != nil {
@@ -50,7 +50,7 @@ func Call(ctx context.Context, method, url string, body io.Reader, timeout time.
 	return WithFailover(request, func(request *http.Request) error { return CallNode(request, timeout, result) })
 }
 
-// Send is Call for a caller that reads the response itself.
+// Send sends a request with failover, like Call, but returns the response for the caller to read and close.
 func Send(request *http.Request) (response *http.Response, err error) {
 	err = WithFailover(request, func(request *http.Request) error {
 		if response, err = sendToNode(request); err != nil { //nolint:bodyclose // returned to the caller
@@ -94,7 +94,7 @@ func CallNode(request *http.Request, timeout time.Duration, result any) error {
 	return nil
 }
 
-// unreached says why there is no answer to the request.
+// unreached turns a transport error into an error that explains why the request got no response.
 func unreached(request *http.Request, err error) error {
 	if !errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("cannot reach the node: %w", err)
@@ -105,22 +105,22 @@ func unreached(request *http.Request, err error) error {
 	return fmt.Errorf("the node at %s %w; it may still carry out the request", request.URL.Host, ErrSilent)
 }
 
-// StatusError is a refusal with its HTTP status.
+// StatusError is an error response from a node, with its HTTP status.
 type StatusError struct {
 	error
 	status int
 }
 
-// HasStatus reports whether Call was answered with that status.
+// HasStatus reports whether err is a StatusError with the given HTTP status.
 func HasStatus(err error, status int) bool {
 	refused, ok := errors.AsType[*StatusError](err)
 	return ok && refused.status == status
 }
 
-// olderUnknownRoute is how nodes up to state version 4 reject a path that they do not have.
+// olderUnknownRoute is the error message that nodes up to state version 4 return for an unknown path.
 const olderUnknownRoute = "there is nothing here"
 
-// ResponseError returns the error that a response with the body data reports.
+// ResponseError converts an error response, whose body is data, into an error.
 func ResponseError(response *http.Response, data []byte) error {
 	if response.Header.Get("x-holdfast-node") != "" {
 		return errors.New("this is the API port; set --admin to the admin port (4567 by default)")
@@ -135,7 +135,7 @@ func ResponseError(response *http.Response, data []byte) error {
 	return fmt.Errorf("the node responded with %s", response.Status)
 }
 
-// WithoutUser keeps the password for a proxy out of queries and printed commands.
+// WithoutUser strips the user info from a URL, to keep a proxy password out of query strings and printed commands.
 func WithoutUser(address string) string {
 	u, err := url.Parse(address)
 	if err != nil {
@@ -145,11 +145,11 @@ func WithoutUser(address string) string {
 	return u.String()
 }
 
-// QueueTimeout is how long a change may take, and a look at move tasks: they are log
-// entries, and may have to wait for a leader.
+// QueueTimeout is the timeout for changing a queue and for listing move tasks. Both go through the Raft log and may
+// have to wait for a leader.
 const QueueTimeout = 30 * time.Second
 
-// AccountOr is the account that was given, or that of the user who signs, or the cluster's own.
+// AccountOr returns account if set, else the account of the signing user, else the cluster's default account.
 func AccountOr(out *cmdutil.Console, address, account string, stale StaleFlag) (string, error) {
 	if account != "" {
 		return account, nil
@@ -159,7 +159,7 @@ func AccountOr(out *cmdutil.Console, address, account string, stale StaleFlag) (
 	if !HasStatus(err, http.StatusNotFound) {
 		return caller.Account, err
 	}
-	settings, err := ReadSettings(out, address, stale) // of an older version
+	settings, err := ReadSettings(out, address, stale) // older nodes have no /caller route
 	return settings["account"], err
 }
 
@@ -168,11 +168,10 @@ func QueueURL(address, account, name string) string {
 	return URL(address) + "/queues/" + url.PathEscape(account) + "/" + url.PathEscape(name)
 }
 
-// SettingTimeout is how long a change may take: it is a log entry, and may
-// have to wait for a leader.
+// SettingTimeout is the timeout for changing a setting, which goes through the Raft log and may wait for a leader.
 const SettingTimeout = 30 * time.Second
 
-// ReadSettings reads the settings in force from an admin port.
+// ReadSettings fetches the current cluster settings from an admin port.
 func ReadSettings(out *cmdutil.Console, admin string, stale StaleFlag) (settings map[string]string, err error) {
 	target := URL(admin) + "/settings" + stale.Query(url.Values{})
 	err = Call(out.Ctx, http.MethodGet, target, nil, ReadTimeout, &settings)

@@ -15,29 +15,29 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// A token has no flag: everybody on a machine can read a command line.
+// Environment variables for the admin token. There is no flag, because all users of a machine can read command lines.
 const (
 	TokenVariable     = cmdutil.EnvPrefix + "_TOKEN"
 	TokenFileVariable = cmdutil.EnvPrefix + "_TOKEN_FILE"
 )
 
-// signingRegion is as good as any other to the admin port.
+// signingRegion is the region used for SigV4 signatures. The admin port accepts any region.
 const signingRegion = "us-east-1"
 
-// clockTolerance is how far clocks may differ before a refusal is put down to them, as in AWS's SDKs.
+// clockTolerance is the clock skew from which an authentication failure is blamed on the clock, as in the AWS SDKs.
 const clockTolerance = 4 * time.Minute
 
 var errNoCredentials = errors.New("set " + TokenVariable + ", or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE")
 
-// adminCredentials are a token or a key.
+// adminCredentials holds either a bearer token or an access key.
 type adminCredentials struct {
 	token  string
 	key    sigv4.Credentials
-	source string // where they were found
+	source string // where the credentials were found, for error messages
 }
 
-// sendToNode sends a request to one admin port with the credentials of the environment. Those
-// may be meant for AWS, so what is wrong with them counts only if the port asks for any.
+// sendToNode sends a request to one admin port with the credentials found in the environment. The credentials may be
+// meant for AWS, so a problem with them is reported only if the port requires authentication.
 func sendToNode(request *http.Request) (*http.Response, error) {
 	credentials, problem := findCredentials()
 	if problem == nil {
@@ -61,7 +61,7 @@ func sendToNode(request *http.Request) (*http.Response, error) {
 	return nil, &StatusError{fmt.Errorf("%s: %w", credentials.source, ResponseError(response, data)), response.StatusCode}
 }
 
-// findCredentials takes the first that are named. The root key is there on a node's own machine.
+// findCredentials returns the first credentials that are configured. The root key variables exist on a node's own host.
 func findCredentials() (c adminCredentials, err error) {
 	env := func(name string) string { return strings.TrimSpace(os.Getenv(name)) }
 	const rootID, rootSecretFile = cmdutil.EnvPrefix + "_ROOT_ACCESS_KEY", cmdutil.EnvPrefix + "_ROOT_SECRET_KEY_FILE"
@@ -94,8 +94,8 @@ func readSecretAt(path string) (string, error) {
 	return identityfile.ReadSecret(path)
 }
 
-// profileCredentials reads a key from the files of the AWS CLI. It runs no credential process
-// and asks no service: what those give is for AWS.
+// profileCredentials reads an access key from the AWS CLI's files. It does not run a credential process or call a
+// credential service, because the credentials that they return are for AWS.
 func profileCredentials(name string) (adminCredentials, error) {
 	sections, err := readProfile(name)
 	for _, section := range sections {
@@ -109,10 +109,10 @@ func profileCredentials(name string) (adminCredentials, error) {
 	return adminCredentials{}, fmt.Errorf("there is no profile %q with aws_access_key_id", name)
 }
 
-// present puts the credentials into a request, or leaves it as it is.
+// present adds the token or a SigV4 signature to a request. On error the request is unchanged.
 func (c adminCredentials) present(request *http.Request, now time.Time) error {
 	switch {
-	case request.URL.User != nil: // for a proxy, and in the same header
+	case request.URL.User != nil: // proxy credentials, which also use the Authorization header
 		return errors.New("an access key or token cannot be used with a URL that contains a password: both need the Authorization header")
 	case strings.ContainsFunc(c.token+c.key.ID, cmdutil.IsUnprintable):
 		return fmt.Errorf("%s contains an unprintable character", c.source)
@@ -129,8 +129,8 @@ func (c adminCredentials) present(request *http.Request, now time.Time) error {
 	return err
 }
 
-// correctClock sends a request again, signed at the cluster's time, if that may be why it was
-// refused: the operator has to get in when clocks are wrong, too.
+// correctClock retries a request, signed with the node's time, if clock skew may have caused a 401 response. Operators
+// need access even when clocks are wrong.
 func (c adminCredentials) correctClock(request *http.Request, first *http.Response) (*http.Response, error) {
 	there, err := http.ParseTime(first.Header.Get("Date"))
 	if first.StatusCode != http.StatusUnauthorized || err != nil || time.Since(there).Abs() < clockTolerance {

@@ -46,7 +46,7 @@ func WithAdminList(ctx context.Context, selected *kong.Node) context.Context {
 	return context.WithValue(ctx, adminListKey{}, list)
 }
 
-// CurrentAdmin is the URL of the address in --admin that responded last. Printed links and commands use it.
+// CurrentAdmin returns the URL of the --admin address that responded last, for use in printed links and commands.
 func CurrentAdmin(ctx context.Context, addresses string) string {
 	if list, ok := ctx.Value(adminListKey{}).(*adminList); ok {
 		return list.urls[list.current.Load()]
@@ -54,8 +54,8 @@ func CurrentAdmin(ctx context.Context, addresses string) string {
 	return URL(addresses)
 }
 
-// WithFailover calls attempt with the request, and repeats it at the next address in --admin while
-// that is safe and may help. The request may be addressed to any of them.
+// WithFailover calls attempt with the request, and retries at the next --admin address as long as a retry is safe and
+// may succeed. The request's URL may use any of the addresses.
 func WithFailover(request *http.Request, attempt func(*http.Request) error) error {
 	list, _ := request.Context().Value(adminListKey{}).(*adminList)
 	route, ok := list.route(request.URL)
@@ -82,14 +82,14 @@ func WithFailover(request *http.Request, attempt func(*http.Request) error) erro
 	return fmt.Errorf("no address in --admin could serve the request:\n%w", errors.Join(failures...))
 }
 
-// mayRepeat reports whether a request that failed after it reached a node should go to another one.
-// A write never does: the first node may have carried it out.
+// mayRepeat reports whether a request that failed after reaching a node may be retried on another node. Writes are
+// never retried, because the first node may have applied them.
 func mayRepeat(request *http.Request, err error) bool {
 	response, responded := errors.AsType[*StatusError](err)
 	return request.Method == http.MethodGet && (!responded || response.status == http.StatusServiceUnavailable)
 }
 
-// route returns the path and query that follow one of the addresses in target.
+// route returns the path and query of target, relative to the listed address that target starts with.
 func (l *adminList) route(target *url.URL) (route string, found bool) {
 	if l == nil {
 		return "", false
@@ -107,7 +107,7 @@ func (l *adminList) route(target *url.URL) (route string, found bool) {
 	return route, found
 }
 
-// readdress copies an unsigned request for another URL.
+// readdress returns a copy of an unsigned request with its URL set to target.
 func readdress(ctx context.Context, request *http.Request, target string) (*http.Request, error) {
 	u, err := url.Parse(target)
 	if err != nil {

@@ -14,11 +14,11 @@ import (
 	"holdfast.internal/internal/httpapi/awsclient"
 )
 
-// awsTimeout bounds one SQS or SNS request: a wait for a leader, then the longest long poll.
+// awsTimeout is the timeout of one SQS or SNS request. It covers waiting for a leader plus the longest long poll.
 const awsTimeout = QueueTimeout + 20*time.Second
 
-// AWSClients returns SQS and SNS clients that go through the admin port at address. An empty
-// account means that of the caller.
+// AWSClients returns SQS and SNS clients that go through the admin port at address. If account is empty, they use the
+// caller's account.
 func AWSClients(out *cmdutil.Console, address, account string) (*awsclient.Clients, error) {
 	var caller admin.Caller
 	if err := Call(out.Ctx, http.MethodGet, URL(address)+"/caller", nil, ReadTimeout, &caller); err != nil {
@@ -29,9 +29,9 @@ func AWSClients(out *cmdutil.Console, address, account string) (*awsclient.Clien
 	}
 	clients := awsclient.New(caller.ARNs(), account, !caller.QueuePoliciesEnforced, adminTransport(address))
 	listSenders := clients.Senders
-	clients.Senders = func(ctx context.Context, queue string) (topicARNs []string, err error) { // in one request, if possible
+	clients.Senders = func(ctx context.Context, queue string) (topicARNs []string, err error) { // tries a single admin request before falling back to listSenders
 		var senders admin.QueueTopics
-		target := QueueURL(address, account, queue) + "/topics?current=true" // the policy would lock out a topic that a stale list omits
+		target := QueueURL(address, account, queue) + "/topics?current=true" // not a stale read: a topic missing from the list would be denied by the resulting queue policy
 		if err := Call(ctx, http.MethodGet, target, nil, ReadTimeout, &senders); err != nil {
 			return nil, err
 		}

@@ -8,9 +8,9 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// WarnOfIgnoredAWSConfig reports settings that other AWS tools would use, but a command that calls
-// the API port at endpoint does not. During a migration, the endpoint variables often name the old
-// broker. A profile is usually meant for AWS, and its key and region would change the account.
+// WarnOfIgnoredAWSConfig warns about AWS settings that other AWS tools honor but that this command, which calls the API
+// port at endpoint, ignores. Endpoint variables are ignored because during a migration they often point to the old
+// broker. A profile is ignored because it is usually meant for AWS, and its key and region would change the account.
 func WarnOfIgnoredAWSConfig(out *cmdutil.Console, command, endpoint string) {
 	for _, name := range []string{"AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_SQS", "AWS_ENDPOINT_URL_SNS"} {
 		if value := os.Getenv(name); value != "" && strings.TrimSuffix(value, "/") != strings.TrimSuffix(endpoint, "/") {

@@ -38,7 +38,7 @@ func readProfile(name string) (sections []profileSection, err error) {
 	return sections, nil
 }
 
-// SelectedProfile is the profile that AWS_PROFILE names, if any.
+// SelectedProfile returns the profile name in AWS_PROFILE, or "" if it is unset.
 func SelectedProfile() string { return strings.TrimSpace(os.Getenv("AWS_PROFILE")) }
 
 // profileSetting returns an optional setting of the selected profile. Unreadable files are

@@ -17,9 +17,9 @@ import (
 // caBundle is the trust configuration for one value of AWS_CA_BUNDLE.
 type caBundle struct {
 	path    string
-	Roots   *x509.CertPool // nil for the system's CAs alone
+	Roots   *x509.CertPool // nil if only the system's CAs are trusted
 	Client  *http.Client
-	problem error // why the file is not used
+	problem error // why the bundle file could not be loaded, if it could not
 }
 
 // caBundles caches bundles by path, so that a command with many requests reuses its connections.
@@ -37,7 +37,7 @@ func AWSCABundle() *caBundle {
 		bundle.Roots, bundle.problem = systemRootsWith(path)
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.MaxIdleConnsPerHost = transport.MaxIdleConns // apply sends thousands of requests, many at a time
+	transport.MaxIdleConnsPerHost = transport.MaxIdleConns // holdfast apply sends thousands of requests, many concurrently
 	if bundle.Roots != nil {
 		transport.TLSClientConfig = &tls.Config{RootCAs: bundle.Roots}
 	}
@@ -46,8 +46,8 @@ func AWSCABundle() *caBundle {
 	return bundle
 }
 
-// checkRedirect adds a rule to that of net/http, which would repeat the Authorization header and
-// the body for the same host even without TLS.
+// checkRedirect keeps net/http's limit on redirects and also rejects a redirect from HTTPS to HTTP. On a redirect to
+// the same host, net/http would resend the Authorization header and the body even without TLS.
 func checkRedirect(next *http.Request, via []*http.Request) error {
 	const maxRedirects = 10
 	switch {
@@ -95,7 +95,7 @@ func (b *caBundle) Explain(err error) error {
 func doWithCABundle(request *http.Request) (*http.Response, error) {
 	bundle := AWSCABundle()
 	response, err := bundle.Client.Do(request)
-	if failure, ok := errors.AsType[*url.Error](err); ok { // inside it, because status prints only the cause
+	if failure, ok := errors.AsType[*url.Error](err); ok { // add the advice to the inner error, because holdfast status prints only that
 		failure.Err = bundle.Explain(failure.Err)
 		if errors.Is(err, http.ErrSchemeMismatch) {
 			failure.Err = errors.New("the port does not use TLS: use an http:// address, or start the node with --admin-tls-cert")

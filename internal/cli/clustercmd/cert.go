@@ -14,10 +14,10 @@ import (
 	"holdfast.internal/internal/cli/servecmd"
 )
 
-// caName stands for the authority, in commands and in the names of files.
+// caName is the name of the CA in command arguments and file names.
 const caName = "ca"
 
-// How long certificates are valid by default.
+// Default validity periods of certificates.
 const (
 	caYears   = 10
 	nodeYears = 5
@@ -36,14 +36,14 @@ type CertCommand struct {
 	Renew certRenew `cmd:"" help:"Renew a node certificate or the CA certificate, keeping its names and private key."`
 }
 
-// certFlags is embedded in all of these commands.
+// certFlags holds the flags common to all cert subcommands.
 type certFlags struct {
 	cmdutil.JSONFlag
 	Dir      string           `default:"." type:"path" placeholder:"DIR" help:"Directory for certificates and keys, including the CA's ca.pem and ca-key.pem (default: ${default})."`
 	ValidFor cmdutil.Validity `placeholder:"DURATION" help:"Validity period from now, such as 90d (default: 5y for a node, 10y for the CA)."`
 }
 
-// end is when the certificate of that name expires if it is signed now.
+// end returns the expiry time for the named certificate if it is signed now.
 func (c *certFlags) end(name string, now time.Time) time.Time {
 	now = now.UTC().Truncate(time.Second)
 	switch {
@@ -55,7 +55,7 @@ func (c *certFlags) end(name string, now time.Time) time.Time {
 	return now.AddDate(nodeYears, 0, 0)
 }
 
-// certSigner is embedded in the commands that need the authority.
+// certSigner is embedded in the commands that sign with the CA.
 type certSigner struct {
 	certFlags
 	CADir string `name:"ca-dir" type:"path" placeholder:"DIR" help:"Directory that contains the CA (default: --dir)."`
@@ -72,7 +72,7 @@ func (c *certSigner) ca() (ca peer.KeyPair, err error) {
 	return ca, nil
 }
 
-// warnOfCA tells if it ends before a certificate that it has just signed.
+// warnOfCA prints a warning if the CA expires before end, the expiry of the certificate that it has just signed.
 func warnOfCA(out *cmdutil.Console, ca peer.KeyPair, end time.Time) {
 	if own, err := peer.CAExpiry(ca); err == nil && own.Before(end) {
 		_, _ = fmt.Fprintf(out.Stderr, "holdfast: the CA expires at %s, before this certificate: renew it with holdfast cert renew %s\n",
@@ -80,7 +80,7 @@ func warnOfCA(out *cmdutil.Console, ca peer.KeyPair, end time.Time) {
 	}
 }
 
-// certFiles is what was written.
+// certFiles describes the files that a cert command wrote. It is the --json output.
 type certFiles struct {
 	Certificate string    `json:"certificate"`
 	Key         string    `json:"key,omitempty"`
@@ -138,8 +138,8 @@ func (c *certNode) Run(out *cmdutil.Console) error {
 	return nil
 }
 
-// write never replaces a file: an authority that is gone takes its cluster's
-// certificates with it.
+// write saves a new key and certificate and prints their paths. It never overwrites a file, because losing the CA would
+// make all of the cluster's certificates useless.
 func (c *certFlags) write(out *cmdutil.Console, name string, pair peer.KeyPair, end time.Time) error {
 	files := filesOf(c.Dir, name)
 	files.NotAfter = end
@@ -180,7 +180,7 @@ func makePublicDir(dir string) error {
 	if err := os.MkdirAll(dir, certificateDirMode); err != nil {
 		return err
 	}
-	if info, err := os.Stat(dir); err == nil { // as in cmdutil.WriteNew, a file system may have no modes
+	if info, err := os.Stat(dir); err == nil { // best effort, as in cmdutil.WriteNew: some file systems do not support modes
 		_ = os.Chmod(dir, info.Mode()|certificateDirMode) // keeps an inherited setgid bit
 	}
 	return nil

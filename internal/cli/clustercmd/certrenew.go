@@ -50,8 +50,8 @@ func (c *certRenew) Run(out *cmdutil.Console) error {
 	return err
 }
 
-// rewriteFile replaces a file whole or not at all. Its owner, its mode and symbolic links
-// to it stay: the node that reads it may run as another user.
+// rewriteFile replaces a file atomically. It preserves the owner, the mode and symbolic links to the file, because the
+// node that reads the file may run as another user.
 func rewriteFile(path string, data []byte) error {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {

@@ -17,8 +17,8 @@ type ConsoleCommand struct {
 	adminclient.OneNode
 }
 
-// Run prints nothing but the link, so that it can be handed to a browser. The link goes the way
-// that the command went, not by console-url: that may not lead to the node which has the code.
+// Run prints only the sign-in link, so that the output can be passed to a browser. The link uses the admin address that
+// the command used, not the console-url setting, which may not lead to the node that issued the code.
 func (c *ConsoleCommand) Run(out *cmdutil.Console) error {
 	var response admin.SignInCode
 	err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/sign-in-codes", nil, adminclient.ReadTimeout, &response)

@@ -25,7 +25,7 @@ type DoctorCommand struct {
 	Queues doctorQueues `cmd:"" help:"Check only resources, not nodes. Exits with 1 if there are findings."`
 }
 
-// Help is shown by kong below the summary.
+// Help returns the text that kong shows below the command's summary.
 func (*DoctorCommand) Help() string {
 	return "Without a subcommand, doctor runs all checks. For its flags, such as --only and --json, see holdfast doctor all --help."
 }
@@ -38,7 +38,7 @@ func (c *doctorAll) Run(out *cmdutil.Console) error {
 }
 
 type doctorQueues struct {
-	nodes bool // findings on nodes too
+	nodes bool // whether to include findings about nodes
 
 	adminclient.OneNode
 	cmdutil.JSONFlag
@@ -49,7 +49,7 @@ type doctorQueues struct {
 	Limit   int    `default:"100" env:"HOLDFAST_QUEUES_LIMIT" placeholder:"N" help:"Maximum number of findings, most severe first, 1 to 1000 (default: ${default})."`
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *doctorQueues) Validate() error {
 	if c.Limit < 1 || c.Limit > admin.MaxFindings {
 		return fmt.Errorf("--limit %d: expected 1 to %d", c.Limit, admin.MaxFindings)
@@ -102,7 +102,7 @@ func (c *doctorQueues) write(w io.Writer, found trouble.Selection) error {
 	return err
 }
 
-// findingsText has a paragraph for each finding, with the command alone on its line.
+// findingsText formats each finding as a paragraph, with the suggested command on a line of its own.
 func findingsText(findings []trouble.Finding) string {
 	var text strings.Builder
 	for _, f := range findings {

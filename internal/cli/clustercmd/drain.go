@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// drainTimeout is how long a node may take to ask the others and to stop.
+	// drainTimeout is how long a node may take to check with the other members and then shut down.
 	drainTimeout = time.Minute
 
-	// drainPause is the least time between two tries. Up to as much is added by chance,
-	// or two nodes that are drained at once could refuse each other for ever.
+	// drainPause is the minimum delay between two attempts. Up to the same amount is added as jitter, because two nodes
+	// that are drained at the same time could otherwise block each other forever.
 	drainPause = 200 * time.Millisecond
 )
 
@@ -28,7 +28,7 @@ type DrainCommand struct {
 	Wait  time.Duration `placeholder:"DURATION" help:"How long to retry while stopping the node would cost the cluster its quorum (default: no retries)."`
 }
 
-// Run returns when the node has stopped.
+// Run drains the node and returns once it has stopped.
 func (c *DrainCommand) Run(out *cmdutil.Console) error {
 	drained, err := c.drain(out)
 	switch {
@@ -45,7 +45,7 @@ func (c *DrainCommand) Run(out *cmdutil.Console) error {
 	return err
 }
 
-// drain asks until the node can be spared, or the time to wait is over.
+// drain retries the drain request until the node can stop without costing the cluster its quorum, or --wait expires.
 func (c *DrainCommand) drain(out *cmdutil.Console) (drained admin.Drained, err error) {
 	deadline := time.Now().Add(c.Wait)
 	for said := ""; ; said = err.Error() {

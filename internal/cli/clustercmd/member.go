@@ -60,8 +60,8 @@ func (c *memberList) Run(out *cmdutil.Console) error {
 	return cmdutil.Flush(table)
 }
 
-// askMember reads the status of the first node in --admin that is a member: a node that is waiting
-// to be added, or was removed, cannot speak for the cluster.
+// askMember returns the status of the first node in --admin that is a cluster member. A node that is waiting to be
+// added, or that was removed, has no reliable view of the cluster.
 func askMember(out *cmdutil.Console, address string) (status admin.Status, err error) {
 	request, err := http.NewRequestWithContext(out.Ctx, http.MethodGet, adminclient.URL(address)+"/status", nil)
 	if err != nil {
@@ -85,7 +85,7 @@ type memberRemove struct {
 	Name string `arg:"" help:"Name of the member."`
 }
 
-// Run looks for the name first: to the cluster, a mistyped one is a removal that is done.
+// Run first checks that the member exists, because the cluster would report success for removing a mistyped name.
 func (c *memberRemove) Run(out *cmdutil.Console) error {
 	status, err := askMember(out, c.Admin)
 	if err != nil {
@@ -118,13 +118,13 @@ func (c *memberMove) Run(out *cmdutil.Console) error {
 	return c.post(out, "/members/{name}/move", false)
 }
 
-// memberJoin is embedded in the changes that admit an empty node.
+// memberJoin is embedded in the membership commands that admit an empty node.
 type memberJoin struct {
 	memberAt
 	AllowPlain bool `help:"Admit a node without --encrypt although the other members are encrypted."`
 }
 
-// memberAt is embedded in the changes that name an address.
+// memberAt is embedded in the membership commands that take a NAME=HOST:PORT argument.
 type memberAt struct {
 	memberChange
 	Member string `arg:"" name:"name=host:port" help:"Name and peer address of the node, as listed in its own --cluster."`

@@ -14,20 +14,20 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// memberPoll is the pause between two steps of a change of members.
+// memberPoll is the delay between two requests that advance a membership change.
 const memberPoll = 200 * time.Millisecond
 
-// errUnfinished ends the message of a change that was left half way.
+// errUnfinished is appended to the error of a membership change that was left incomplete.
 var errUnfinished = errors.New("run the same command again to continue")
 
-// memberChange is embedded in the commands that change the members.
+// memberChange is embedded in the commands that change the cluster's membership.
 type memberChange struct {
 	adminclient.OneNode
 	cmdutil.JSONFlag
 	Wait time.Duration `default:"10m" placeholder:"DURATION" help:"How long to wait without progress before failing (default: ${default})."`
 }
 
-// pursue repeats a request until the change is done, and tells on stderr how it goes.
+// pursue repeats a request until the membership change is complete, and prints progress to stderr.
 func (c *memberChange) pursue(out *cmdutil.Console, method, path string, body []byte) error {
 	var last admin.MemberProgress
 	told, advanced := time.Now(), time.Now()
@@ -50,12 +50,12 @@ func (c *memberChange) pursue(out *cmdutil.Console, method, path string, body []
 			return fmt.Errorf("no progress for %v: %s; %w", c.Wait, p.Detail, errUnfinished)
 		}
 		last = p
-		ctxtime.Sleep(out.Ctx, memberPoll) // the next step reports an interruption
+		ctxtime.Sleep(out.Ctx, memberPoll) // if interrupted, the next call to step returns the error
 	}
 }
 
-// step asks for the next step. A cluster without a leader is waited for: a change may move
-// the leadership itself.
+// step sends one request that advances the membership change. It treats a cluster without a leader as a reason to wait,
+// not as an error, because the change itself may transfer leadership.
 func (c *memberChange) step(out *cmdutil.Console, method, path string, body []byte) (p admin.MemberProgress, err error) {
 	err = adminclient.Call(out.Ctx, method, adminclient.URL(c.Admin)+path, bytes.NewReader(body), adminclient.SettingTimeout, &p)
 	_, refused := errors.AsType[*adminclient.StatusError](err)

@@ -58,14 +58,14 @@ func (c *memberEnsure) Run(out *cmdutil.Console) error {
 	change := memberChange{adminclient.OneNode{Admin: address}, c.JSONFlag, c.Wait}
 	for _, target := range c.present {
 		if m := memberNamed(members, target.Name); m.Suffrage == "voter" && m.Peer == target.Address {
-			continue // adding it would wait until it is up
+			continue // already a voter; adding it again would block until the node is up
 		}
 		add := memberAdd{memberJoin{memberAt: memberAt{change, target.String()}}}
 		if err := add.Run(out); err != nil {
 			return err
 		}
 	}
-	// The leader is asked for each, since the list may be old, and the caller is about to stop them.
+	// Send every removal to the leader: our member list may be stale, and the caller is about to stop these nodes.
 	for _, name := range deadFirst(c.Absent, members) {
 		if err := change.pursue(out, http.MethodDelete, "/members/"+url.PathEscape(name), nil); err != nil {
 			return err
@@ -74,7 +74,7 @@ func (c *memberEnsure) Run(out *cmdutil.Console) error {
 	return nil
 }
 
-// awaitMember finds a node to ask, and tells the members as that one knows them.
+// awaitMember waits for a ready member that is not in --absent, and returns its admin address and its member list.
 func (c *memberEnsure) awaitMember(out *cmdutil.Console) (address string, members []admin.Member, err error) {
 	for began, told := time.Now(), ""; ; {
 		var obstacles []string
@@ -104,7 +104,7 @@ func (c *memberEnsure) awaitMember(out *cmdutil.Console) (address string, member
 	}
 }
 
-// deadFirst orders removals so that the living make the majority for as long as they can.
+// deadFirst puts the members that are down first, so that live members keep a majority for as long as possible.
 func deadFirst(names []string, members []admin.Member) []string {
 	var dead, living []string
 	for _, name := range names {
@@ -117,7 +117,7 @@ func deadFirst(names []string, members []admin.Member) []string {
 	return append(dead, living...)
 }
 
-// memberNamed is zero if there is none of that name.
+// memberNamed returns the member with the given name, or the zero value if there is none.
 func memberNamed(members []admin.Member, name string) admin.Member {
 	for _, m := range members {
 		if m.Name == name {

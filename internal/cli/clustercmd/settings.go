@@ -117,8 +117,8 @@ func (c *settingsSet) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	return err
 }
 
-// proposedValue reads the value as the flag that seeds the setting would. The log gets
-// the standard spelling, which nodes of every version read alike.
+// proposedValue parses the value like the serve flag of the same name, and returns it in canonical form. That form goes
+// into the Raft log, because nodes of every version interpret it the same way.
 func (c *settingsSet) proposedValue(app *kong.Application) (string, error) {
 	flag := servecmd.ServeFlag(app, c.Name)
 	if flag == nil {

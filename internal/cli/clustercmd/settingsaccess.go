@@ -17,7 +17,7 @@ func (c *settingsSet) enforcesAccess() bool {
 	return c.Name == admin.AccessSetting && c.Value == string(raftfsm.PoliciesEnforce)
 }
 
-// previewAccess lists what stops working under enforce, and answers no if the change would be refused.
+// previewAccess prints what would stop working with access set to enforce. It fails if the change would be rejected.
 func (c *settingsSet) previewAccess(out *cmdutil.Console) error {
 	var effects admin.AccessEffects
 	err := adminclient.Call(out.Ctx, http.MethodGet, adminclient.URL(c.Admin)+"/settings/access/effects", nil, adminclient.SettingTimeout, &effects)

@@ -29,19 +29,19 @@ type StatusCommand struct {
 	Ready bool     `help:"Health check: print nothing, and exit with 0 only if all listed nodes are ready."`
 }
 
-// NodeStatus is what one admin port said, or why it said nothing.
+// NodeStatus holds the status that one admin port returned, or the error from querying it.
 type NodeStatus struct {
 	Admin string `json:"admin"`
-	// Node is the name of one that said nothing, if the others tell it.
+	// Node is the name of a node that did not respond, if it can be inferred from the other nodes' member lists.
 	Node   string        `json:"node,omitempty"`
 	Error  string        `json:"error,omitempty"`
 	Status *admin.Status `json:"status,omitempty"`
 
-	refused bool // Error is its answer
+	refused bool // the node responded with an error, as opposed to being unreachable
 }
 
-// Run answers yes when every node is reachable and ready, and no certificate has expired.
-// --ready leaves certificates out, as /health/ready does.
+// Run succeeds only if every node is reachable and ready, and no certificate has expired. With --ready it ignores
+// certificates, as /health/ready does.
 func (c *StatusCommand) Run(out *cmdutil.Console) error {
 	nodes := make([]NodeStatus, len(c.Admin))
 	ready := true
@@ -73,7 +73,7 @@ func (c *StatusCommand) Run(out *cmdutil.Console) error {
 	return nil
 }
 
-// write gives, in JSON, the very answer of a single node, and a list for more.
+// write prints the status table or, with --json, a single node's response as is or a list for several nodes.
 func (c *StatusCommand) write(ctx context.Context, w io.Writer, nodes []NodeStatus) error {
 	switch {
 	case !c.JSON:
@@ -89,7 +89,7 @@ func (c *StatusCommand) write(ctx context.Context, w io.Writer, nodes []NodeStat
 	}
 }
 
-// silence is why a node said nothing, without its address, which stands before it.
+// silence describes why a node did not respond. It omits the address, which the caller prints before the text.
 func silence(err error) string {
 	if errors.Is(err, adminclient.ErrSilent) {
 		return adminclient.ErrSilent.Error()
@@ -100,10 +100,10 @@ func silence(err error) string {
 	return err.Error()
 }
 
-// nameSilent names the nodes that said nothing by what the others know of their members:
-// the only one of them whose peer port is on the same host, or the only one at all.
+// nameSilent infers the names of the nodes that did not respond from the member lists of those that did. See silentNode
+// for how an admin address is matched to a member.
 func nameSilent(nodes []NodeStatus) {
-	silent := map[string]string{} // name: host of its peer port
+	silent := map[string]string{} // unresponsive member's name to the host of its peer address
 	for _, n := range nodes {
 		if n.Status == nil {
 			continue
@@ -124,8 +124,8 @@ func nameSilent(nodes []NodeStatus) {
 	}
 }
 
-// silentNode is which of the members that said nothing has the given admin port; empty
-// if that cannot be told.
+// silentNode returns the name of the unresponsive member that owns adminURL: the only one whose peer address is on the
+// same host, or else the only one overall. It returns "" if that is ambiguous.
 func silentNode(adminURL string, silent map[string]string) string {
 	host := ""
 	if u, err := url.Parse(adminURL); err == nil {
@@ -147,7 +147,7 @@ func silentNode(adminURL string, silent map[string]string) string {
 	return ""
 }
 
-// heading is the name of a node, or else the place where it was asked for.
+// heading returns the node's column heading: its name if known, else its admin address.
 func (n NodeStatus) heading() string {
 	if n.Status != nil {
 		return n.Status.Node
@@ -156,7 +156,7 @@ func (n NodeStatus) heading() string {
 	return cmp.Or(n.Node, place)
 }
 
-// statusRows are the lines of the table: one fact, one column for each node.
+// statusRows defines the rows of the status table, which has one column per node.
 var statusRows = []struct {
 	name string
 	of   func(s *admin.Status) string
@@ -241,14 +241,14 @@ var statusRows = []struct {
 	}},
 }
 
-// holdTexts are what the reasons of sends_held mean.
+// holdTexts describes each backpressure reason that a node can report in sends_held.
 var holdTexts = map[string]string{
 	"disk":   "free disk space is below the reserve",
 	"memory": "the heap is above the memory limit",
 	"bodies": "too many message bodies are waiting for a snapshot",
 }
 
-// droppedText breaks the dropped messages down by cause.
+// droppedText formats the counts of dropped messages by cause.
 func droppedText(s *admin.Status) string {
 	var words []string
 	for _, cause := range slices.Sorted(maps.Keys(s.Dropped)) {
@@ -257,7 +257,7 @@ func droppedText(s *admin.Status) string {
 	return strings.Join(words, ", ")
 }
 
-// sendsText tells whether sends are held back.
+// sendsText formats whether a node accepts sends or throttles them, given its backpressure reasons.
 func sendsText(held []string) string {
 	if len(held) == 0 {
 		return "accepted"
@@ -265,7 +265,7 @@ func sendsText(held []string) string {
 	return "throttled: " + strings.Join(held, ", ")
 }
 
-// holdText says what it means that a node holds back sends.
+// holdText returns a sentence that explains why a node is throttling sends.
 func holdText(s *admin.Status) string {
 	words := make([]string, len(s.SendsHeld))
 	for i, reason := range s.SendsHeld {
@@ -274,7 +274,7 @@ func holdText(s *admin.Status) string {
 	return fmt.Sprintf("%s is throttling sends (receives and deletes still work): %s", s.Node, strings.Join(words, ", "))
 }
 
-// boundText is the upper bound of a duration of so many microseconds.
+// boundText formats an upper bound on a latency, given in microseconds.
 func boundText(us int64) string {
 	if us < 1000 {
 		return fmt.Sprintf("≤ %d us", us)
@@ -282,8 +282,8 @@ func boundText(us int64) string {
 	return fmt.Sprintf("≤ %g ms", float64(us)/1000)
 }
 
-// membersText tells which members the node sees, in one cell, and how old its
-// knowledge is.
+// membersText formats a node's view of the members as one table cell, with the time since the last contact for members
+// that are down or lagging.
 func membersText(members []admin.Member) string {
 	var words []string
 	for _, m := range members {
@@ -347,11 +347,11 @@ func writeStatusTable(w io.Writer, nodes []NodeStatus) error {
 	return nil
 }
 
-// silences tells which members do not answer others, and why: a line for all who say
-// the same of one.
+// silences returns lines that report which members do not respond to their peers, and why. Nodes that give the same
+// reason for the same member share a line.
 func silences(nodes []NodeStatus) (lines []string) {
 	type silence struct{ of, reason string }
-	told := map[silence][]string{} // by whom
+	told := map[silence][]string{} // names of the nodes that report each failure
 	var all []silence
 	for _, node := range nodes {
 		if node.Status == nil {
@@ -397,7 +397,7 @@ func writeStatusRows(w io.Writer, nodes []NodeStatus) error {
 	return err
 }
 
-// auditText is the row of the audit log in the table of status.
+// auditText formats a node's "audit log" cell of the status table.
 func auditText(s *admin.Status) string {
 	if s.Audit == nil {
 		return ""
@@ -409,7 +409,7 @@ func auditText(s *admin.Status) string {
 	return counts
 }
 
-// backupText is the cell of the status table.
+// backupText formats a node's "backup" cell of the status table.
 func backupText(s *admin.Status) string {
 	b := s.Backup
 	if b == nil {
@@ -427,7 +427,7 @@ func hasExpiredCertificate(n NodeStatus) bool {
 		slices.ContainsFunc(n.Status.Certificates, func(c admin.Certificate) bool { return c.State == admin.CertificateExpired })
 }
 
-// expiries are the lines of status on certificates that need renewal.
+// expiries returns a warning line for each certificate that needs renewal.
 func expiries(nodes []NodeStatus) (lines []string) {
 	for _, n := range nodes {
 		if n.Status == nil {
@@ -448,7 +448,7 @@ func expiries(nodes []NodeStatus) (lines []string) {
 	return lines
 }
 
-// secretsText is the cell of status about secrets; empty for a node that does not tell.
+// secretsText formats a node's "secrets" cell of the status table, or returns "" if the node does not report on them.
 func secretsText(status *admin.Status) string {
 	s := status.Secrets
 	if s.State == "" {

@@ -13,11 +13,11 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// statusFindingsLimit keeps the table on the screen, however many queues are in trouble.
+// statusFindingsLimit caps the queue and topic findings, so that they do not scroll the status table off the screen.
 const statusFindingsLimit = 5
 
-// statusFindings is what status ends with: the trouble of all nodes that answered, and that of
-// queues and topics as the first ready one sees it. Advice is only counted.
+// statusFindings returns the last section of the status output: the problems of all nodes that responded, and those of
+// queues and topics as seen by the first ready node. Findings of severity Advice are counted but not listed.
 func statusFindings(ctx context.Context, nodes []NodeStatus) string {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n NodeStatus) bool { return n.Status == nil })
 	if len(nodes) == 0 {
@@ -44,8 +44,8 @@ func statusFindings(ctx context.Context, nodes []NodeStatus) string {
 	return text + "\n"
 }
 
-// nodeFindings applies the rules here, so that they hold for nodes of any version, and
-// a member that several miss is told once.
+// nodeFindings evaluates the node diagnostics on the client, so that they work with nodes of any version and a member
+// that several nodes cannot reach is reported only once.
 func nodeFindings(nodes []NodeStatus, asked NodeStatus) trouble.Selection {
 	facts := trouble.Facts{Now: sqs.Time(asked.Status.Time.ClusterMS)}
 	for _, n := range nodes {

@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	defaultWidth   = 80 // of output that is not a terminal
+	defaultWidth   = 80 // table width when the output is not a terminal
 	columnGap      = 2
 	minColumnWidth = 16
 )
 
-// outputWidth is the number of columns that a table may use: COLUMNS, or else the width of the terminal.
+// outputWidth returns the number of columns that a table may use: $COLUMNS if set, else the width of the terminal.
 func outputWidth(w io.Writer) int {
 	if columns, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil && columns > 0 {
 		return columns

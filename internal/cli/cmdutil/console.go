@@ -8,14 +8,13 @@ import (
 	"os"
 )
 
-// Exit codes that all subcommands share. Those of serve from 3 on are
-// cluster.ExitCorrupt and its neighbours.
+// Exit codes shared by all subcommands. Package cluster defines the codes of serve from 3 up, such as ExitCorrupt.
 const (
-	ExitNo    = 1 // the answer is no, or the work failed
+	ExitNo    = 1 // the command failed, or a check or search had a negative result
 	ExitUsage = 2 // the command line, the environment or the config file is wrong
 )
 
-// Console is what a subcommand may touch of the process that it runs in.
+// Console gives a subcommand access to the process's standard streams and stop signal.
 type Console struct {
 	Ctx    context.Context // done when the process is asked to stop
 	Stdin  io.Reader
@@ -23,7 +22,7 @@ type Console struct {
 	Stderr io.Writer
 }
 
-// ExitError is an error that ends the process with a code of its own.
+// ExitError is an error that makes the process exit with a specific code.
 type ExitError struct {
 	Code int
 	Err  error
@@ -33,7 +32,7 @@ func (e *ExitError) Error() string { return e.Err.Error() }
 
 func (e *ExitError) Unwrap() error { return e.Err }
 
-// UsageError says that flags, each good by itself, do not go together.
+// UsageError returns an error with exit code ExitUsage, for example for an invalid combination of flags.
 func UsageError(format string, args ...any) error {
 	return &ExitError{ExitUsage, fmt.Errorf(format, args...)}
 }
@@ -46,7 +45,7 @@ func ExitCode(err error) int {
 	return ExitNo
 }
 
-// ReadFileOrStdin reads standard input for the path "-", until the command is told to stop.
+// ReadFileOrStdin reads the file at path, or standard input if path is "-". Cancelling out.Ctx aborts the latter.
 func ReadFileOrStdin(out *Console, path string) ([]byte, error) {
 	if path != "-" {
 		return os.ReadFile(path)

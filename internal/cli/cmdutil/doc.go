@@ -1,2 +1,2 @@
-// Package cmdutil is what all commands share: standard streams, exit codes, signals, flag values and output.
+// Package cmdutil holds the code shared by all commands: standard streams, exit codes, signals, flag values and output.
 package cmdutil

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// FunctionTimeout is one item of lambda-timeout: a duration, or NAME=DURATION.
+// FunctionTimeout is one item of the lambda-timeout setting: a duration, or NAME=DURATION.
 type FunctionTimeout string
 
-// parseFunctionTimeout accepts every spelling of parseDuration, and returns one that nodes accept.
+// parseFunctionTimeout accepts any duration that parseDuration does, and rewrites it in a form that nodes accept.
 func parseFunctionTimeout(item string) (FunctionTimeout, error) {
 	name, value := splitFunctionLimit(item)
 	d, err := parseDuration(value)
@@ -23,7 +23,7 @@ func parseFunctionTimeout(item string) (FunctionTimeout, error) {
 	return FunctionTimeout(value), err
 }
 
-// splitFunctionLimit returns no name for a default.
+// splitFunctionLimit splits a NAME=VALUE item. For a bare VALUE, which sets the default, name is empty.
 func splitFunctionLimit(item string) (name, value string) {
 	name, value, named := strings.Cut(item, "=")
 	if !named {
@@ -32,7 +32,7 @@ func splitFunctionLimit(item string) (name, value string) {
 	return strings.TrimSpace(name), strings.TrimSpace(value)
 }
 
-// JoinFunctionTimeouts returns the items as the value of a setting.
+// JoinFunctionTimeouts formats items as the comma-separated value of the lambda-timeout setting.
 func JoinFunctionTimeouts(items []FunctionTimeout) string {
 	texts := make([]string, len(items))
 	for i, item := range items {
@@ -41,8 +41,8 @@ func JoinFunctionTimeouts(items []FunctionTimeout) string {
 	return strings.Join(texts, ",")
 }
 
-// FunctionLimitWarnings names the items of a setting that are for unknown functions.
-// They are not rejected, since the functions may be added next.
+// FunctionLimitWarnings returns a warning for each item of a setting that names an unknown function. Such items are not
+// rejected, because the function may be added next.
 func FunctionLimitWarnings(setting string, settings map[string]string) (warnings []string) {
 	if setting != "lambda-timeout" && setting != "lambda-concurrency" {
 		return nil

@@ -11,15 +11,15 @@ import (
 	"unicode"
 )
 
-// JSONFlag is embedded in every command whose answer has a form for machines.
+// JSONFlag is embedded in every command that has machine-readable output.
 type JSONFlag struct {
 	JSON bool `name:"json" help:"Print the output as JSON."`
 }
 
-// WriteJSON writes v as one line.
+// WriteJSON writes v as a single line of JSON.
 func WriteJSON(w io.Writer, v any) error { return encodeJSON(w, v, "") }
 
-// WriteIndented writes v as JSON that people edit.
+// WriteIndented writes v as indented JSON, for output that people will edit.
 func WriteIndented(w io.Writer, v any) error { return encodeJSON(w, v, "  ") }
 
 func encodeJSON(w io.Writer, v any, indent string) error {
@@ -32,7 +32,7 @@ func encodeJSON(w io.Writer, v any, indent string) error {
 	return nil
 }
 
-// ShellQuote makes text one word of a command that is printed for a person to run.
+// ShellQuote quotes text as a single shell word, for commands that are printed for the user to run.
 func ShellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
 // YesNo returns "yes" or "no".
@@ -43,7 +43,7 @@ func YesNo(b bool) string {
 	return "no"
 }
 
-// WriteResult prints a result as JSON, or else the line.
+// WriteResult prints result as JSON if --json is set, and line otherwise.
 func (f JSONFlag) WriteResult(out *Console, result any, line string) error {
 	if f.JSON {
 		return WriteJSON(out.Stdout, result)
@@ -62,7 +62,7 @@ func Flush(table *tabwriter.Writer) error {
 	return nil
 }
 
-// TimeText is a time of the cluster, to the millisecond.
+// TimeText formats a timestamp, given in Unix milliseconds, as UTC with millisecond precision.
 func TimeText(ms int64) string {
 	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
 }
@@ -75,8 +75,8 @@ func OrDash(text string) string {
 	return text
 }
 
-// OneLine writes what is no printable character as Go would, so that a message
-// can neither break a table nor command a terminal.
+// OneLine replaces unprintable characters with Go escape sequences, so that message contents can neither break a table
+// nor send control sequences to the terminal.
 func OneLine(text string) string {
 	if strings.IndexFunc(text, IsUnprintable) < 0 {
 		return text

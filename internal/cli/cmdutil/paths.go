@@ -13,7 +13,7 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// PathType is the type tag of flags and arguments that name a file or a folder.
+// PathType is the kong type tag of flags and arguments that name a file or a directory.
 const PathType = "path"
 
 func decodePath(ctx *kong.DecodeContext, target reflect.Value) error {
@@ -31,7 +31,7 @@ func decodePath(ctx *kong.DecodeContext, target reflect.Value) error {
 	return nil
 }
 
-// decodePaths reads arguments that are a path each, whatever commas or blanks they have.
+// decodePaths decodes each argument as one path, even if it contains commas or spaces.
 func decodePaths(ctx *kong.DecodeContext, target reflect.Value) error {
 	for ctx.Scan.Peek().IsValue() {
 		path := reflect.New(target.Type().Elem()).Elem()
@@ -43,8 +43,8 @@ func decodePaths(ctx *kong.DecodeContext, target reflect.Value) error {
 	return nil
 }
 
-// ExpandHome replaces a leading ~, as no shell does in a file or after --data=.
-// A folder that is really called ~ wins: a node's data may be in it.
+// ExpandHome expands a leading ~, because no shell does so in a config file or after --data=. If a directory literally
+// named ~ exists, the path is left unchanged, because that directory may hold a node's data.
 func ExpandHome(path string) (string, error) {
 	if !startsAtHome(path) {
 		return path, nil
@@ -61,7 +61,7 @@ func ExpandHome(path string) (string, error) {
 
 func startsAtHome(path string) bool { return path == "~" || strings.HasPrefix(path, "~/") }
 
-// PathDoubt says why an expanded path may not be the one that was meant, if so.
+// PathDoubt returns why an already expanded path is probably not what the user meant, or "" if it looks fine.
 func PathDoubt(path string) string {
 	isStray := func(r rune) bool { return unicode.In(r, unicode.White_Space, unicode.Quotation_Mark, unicode.Cf) }
 	switch {
@@ -94,7 +94,7 @@ func WriteNew(path string, data []byte, mode fs.FileMode) error {
 	return nil
 }
 
-// WholePath is the absolute form of path, or path itself if the working directory is gone.
+// WholePath returns the absolute form of path, or path itself if the working directory no longer exists.
 func WholePath(path string) string {
 	if whole, err := filepath.Abs(path); err == nil {
 		return whole

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Remark writes one line to stderr, whatever characters the text has.
+// Remark writes text to stderr as a single line, quoted if it contains unprintable characters.
 func Remark(out *Console, text string) {
 	if strings.ContainsFunc(text, IsUnprintable) {
 		text = strconv.Quote(text)
@@ -15,8 +15,8 @@ func Remark(out *Console, text string) {
 	_, _ = fmt.Fprintln(out.Stderr, text)
 }
 
-// CountProgress returns a function that tells how far a count is, every other second at
-// most. A total of 0 is not known.
+// CountProgress returns a function that prints progress to stderr at most once every two seconds. Pass a total of 0 if
+// the total is unknown.
 func CountProgress(out *Console) func(what string, done, total int) {
 	told := time.Now()
 	return func(what string, done, total int) {
@@ -32,5 +32,5 @@ func CountProgress(out *Console) func(what string, done, total int) {
 	}
 }
 
-// ProgressEvery is how often a command that waits reports its progress.
+// ProgressEvery is the interval between progress reports of a command that is waiting.
 const ProgressEvery = time.Second

@@ -6,8 +6,8 @@ import (
 	"syscall"
 )
 
-// StopSignals ask the process to stop. An interrupt that it was started to ignore
-// stays ignored. Of SIGTERM the Go runtime does not tell that.
+// StopSignals returns the signals that should stop the process. It omits SIGINT if the process was started with SIGINT
+// ignored. SIGTERM is always included, because the Go runtime does not report whether it was ignored.
 func StopSignals() []os.Signal {
 	if signal.Ignored(os.Interrupt) {
 		return []os.Signal{syscall.SIGTERM}
@@ -15,9 +15,8 @@ func StopSignals() []os.Signal {
 	return []os.Signal{os.Interrupt, syscall.SIGTERM}
 }
 
-// TiedToTerminal reports whether the process has a controlling terminal that it was
-// not told to outlive, as by nohup. It must be asked before SIGHUP is listened for,
-// which ends the ignoring.
+// TiedToTerminal reports whether the process has a controlling terminal and does not ignore SIGHUP, as it would under
+// nohup. Call it before signal.Notify for SIGHUP, which clears the ignored state.
 func TiedToTerminal() bool {
 	if signal.Ignored(syscall.SIGHUP) {
 		return false
@@ -30,6 +29,6 @@ func TiedToTerminal() bool {
 	return true
 }
 
-// OutliveReaders has a write to stdout or stderr fail when its reader is gone, rather
-// than end the process. That is for a node: `queue tail | head` ought to end.
+// OutliveReaders ignores SIGPIPE, so that a write to a closed stdout or stderr pipe fails instead of killing the
+// process. It is meant for nodes; a command such as `queue tail | head` should still exit.
 func OutliveReaders() { signal.Ignore(syscall.SIGPIPE) }

@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// ByteSize is a number of bytes, written as 512MiB, 1.5g or plainly.
+// ByteSize is a number of bytes, written with a unit (512MiB, 1.5g) or as a plain number.
 type ByteSize int64
 
-// byteUnits are in lower case. A letter alone is binary, as for Docker and the JVM.
+// byteUnits maps lower-case unit names to sizes. A single letter is a binary unit, as in Docker and the JVM.
 var byteUnits = map[string]ByteSize{
 	"": 1, "b": 1,
 	"k": 1 << 10, "ki": 1 << 10, "kib": 1 << 10, "kb": 1e3,
@@ -21,10 +21,10 @@ var byteUnits = map[string]ByteSize{
 	"t": 1 << 40, "ti": 1 << 40, "tib": 1 << 40, "tb": 1e12,
 }
 
-// binaryUnits are those in which sizes are shown, the largest first.
+// binaryUnits lists the units used to display sizes, largest first.
 var binaryUnits = []string{"TiB", "GiB", "MiB", "KiB"}
 
-// unitSize is 0 for an unknown unit.
+// unitSize returns the number of bytes in the named unit, or 0 if the unit is unknown.
 func unitSize(name string) ByteSize { return byteUnits[strings.ToLower(name)] }
 
 var (
@@ -32,8 +32,8 @@ var (
 	errSize     = errors.New("not a valid size below 8 EiB")
 )
 
-// ParseByteSize rounds down to whole bytes. A fraction needs a unit: 500.000 is
-// not taken for 500 bytes.
+// ParseByteSize parses a size and rounds it down to whole bytes. A fraction requires a unit, so that "500.000" is not
+// misread as 500 bytes.
 func ParseByteSize(text string) (ByteSize, error) {
 	digits := decimalForm.FindString(text)
 	unit := unitSize(strings.TrimSpace(text[len(digits):]))
@@ -48,7 +48,7 @@ func ParseByteSize(text string) (ByteSize, error) {
 	return ByteSize(size.Int64()), nil
 }
 
-// String is the size in the largest binary unit that divides it.
+// String formats the size in the largest binary unit that divides it evenly.
 func (s ByteSize) String() string {
 	for _, name := range binaryUnits {
 		if unit := unitSize(name); s >= unit && s%unit == 0 {
@@ -58,7 +58,7 @@ func (s ByteSize) String() string {
 	return strconv.FormatInt(int64(s), 10)
 }
 
-// SizeText is n bytes in the largest binary unit that it reaches.
+// SizeText formats n bytes for display, in the largest binary unit that does not exceed n.
 func SizeText(n int64) string {
 	for _, name := range binaryUnits {
 		if unit := unitSize(name); n >= int64(unit) {

@@ -13,9 +13,9 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// ValueReaders read every value, whether it comes from the command line, the
-// environment, the config file or `settings set` (docs/configuration.md). What is
-// wrong with one is said in the words of who types it, not in those of Go's parsers.
+// ValueReaders returns the kong mappers that parse all flag values, whether they come from the command line, the
+// environment, the config file or `settings set` (docs/configuration.md). Their errors describe the expected format to
+// the user instead of repeating the messages of Go's parsers.
 func ValueReaders() []kong.Option {
 	text := valueReader[string]{"a value", func(text string) (string, error) { return text, nil }}
 	network := valueReader[netip.Prefix]{"a network such as 10.0.0.0/8, or 10.0.0.1/32 for one address", netip.ParsePrefix}
@@ -32,7 +32,7 @@ func ValueReaders() []kong.Option {
 	}
 }
 
-// valueReader reads values of the type T, without the blanks around them.
+// valueReader parses flag values of type T, ignoring surrounding white space.
 type valueReader[T any] struct {
 	wanted string
 	parse  func(text string) (T, error)
@@ -46,7 +46,7 @@ func (r valueReader[T]) read(text string) (reflect.Value, error) {
 	return reflect.ValueOf(value), nil
 }
 
-// single reads flags of the type T. A choice among words may be in any case.
+// single returns the mapper for flags of type T. Enum values are case-insensitive.
 func (r valueReader[T]) single() kong.Option {
 	return kong.TypeMapper(reflect.TypeFor[T](), kong.MapperFunc(func(ctx *kong.DecodeContext, target reflect.Value) error {
 		text, err := PopValue(ctx, r.wanted)
@@ -65,7 +65,7 @@ func (r valueReader[T]) single() kong.Option {
 	}))
 }
 
-// list reads flags of the type []T, whose items stand between commas or line ends, unless the tag says sep:"none".
+// list returns the mapper for []T flags. Commas or newlines separate the items, unless the tag has sep:"none".
 func (r valueReader[T]) list() kong.Option {
 	return kong.TypeMapper(reflect.TypeFor[[]T](), kong.MapperFunc(func(ctx *kong.DecodeContext, target reflect.Value) error {
 		text, err := PopValue(ctx, r.wanted)
@@ -90,22 +90,22 @@ func (r valueReader[T]) list() kong.Option {
 	}))
 }
 
-// PopValue takes the value of a flag from the command line. wanted describes it in the error.
+// PopValue consumes a flag's value from the command line. wanted describes the expected value in the error message.
 func PopValue(ctx *kong.DecodeContext, wanted string) (string, error) {
 	token := ctx.Scan.Pop()
-	if !token.IsValue() && !isNegative(token.String()) { // the end of the line, or the next flag
+	if !token.IsValue() && !isNegative(token.String()) { // reached the end of the command line or the next flag
 		return "", fmt.Errorf("expected %s", wanted)
 	}
 	return token.String(), nil
 }
 
-// isNegative reports whether what looks like a flag is a number.
+// isNegative reports whether text, which looks like a flag, is actually a negative number.
 func isNegative(text string) bool {
 	digits, ok := strings.CutPrefix(text, "-")
 	return ok && strings.IndexAny(digits, "0123456789") == 0
 }
 
-// decodeBool takes a flag without a value for true.
+// decodeBool parses a boolean flag. A flag without a value means true.
 func decodeBool(ctx *kong.DecodeContext, target reflect.Value) error {
 	text := "true"
 	if ctx.Scan.Peek().Type == kong.FlagValueToken {
@@ -135,8 +135,8 @@ var (
 	longUnit   = regexp.MustCompile(`[\d.]+[dy]`)
 )
 
-// parseDuration reads Go's durations, with days and years, in any case and with blanks
-// around the units. A number alone is seconds, as everywhere in SQS.
+// parseDuration extends time.ParseDuration with days and years, case-insensitive units, and spaces around units. A bare
+// number means seconds, as everywhere in SQS.
 func parseDuration(text string) (time.Duration, error) {
 	if decimalForm.FindString(text) == text {
 		text += "s"
@@ -145,7 +145,7 @@ func parseDuration(text string) (time.Duration, error) {
 	return time.ParseDuration(longUnit.ReplaceAllStringFunc(text, inHours))
 }
 
-// inHours rewrites a number of days or years. What is no number stays, to be refused.
+// inHours converts days ("2d") or years ("1y") to hours. Malformed text is returned as is for the caller to reject.
 func inHours(text string) string {
 	n, err := strconv.ParseFloat(text[:len(text)-1], 64)
 	if err != nil {
@@ -158,7 +158,7 @@ func inHours(text string) string {
 	return strconv.FormatFloat(n*unit.Hours(), 'f', -1, 64) + "h"
 }
 
-// Normalize reads a text as the flag would, and returns its standard spelling.
+// Normalize parses text as a value of flag and returns its canonical form.
 func Normalize(flag *kong.Flag, text string) (string, error) {
 	value := reflect.New(flag.Target.Type()).Elem()
 	ctx := &kong.DecodeContext{Value: flag.Value, Scan: kong.ScanAsType(kong.FlagValueToken, text)}
@@ -174,7 +174,7 @@ func Normalize(flag *kong.Flag, text string) (string, error) {
 	return fmt.Sprint(value), nil
 }
 
-// Validity is a duration that must have a unit: who types 365 means no seconds.
+// Validity is a lifetime that requires a unit, because a user who types 365 does not mean seconds.
 type Validity time.Duration
 
 func parseValidity(text string) (Validity, error) {
@@ -185,10 +185,10 @@ func parseValidity(text string) (Validity, error) {
 	return Validity(d), nil
 }
 
-// EnvPrefix begins the name of every flag's twin in the environment.
+// EnvPrefix is the prefix of the environment variables that set flags.
 const EnvPrefix = "HOLDFAST"
 
-// AdminVariable tells serve where to listen, and the other commands whom to ask.
+// AdminVariable is the environment variable for --admin: serve listens there, and other commands connect to it.
 const AdminVariable = EnvPrefix + "_ADMIN"
 
 // IsLoopback reports whether host is localhost or a loopback address.

@@ -2,11 +2,10 @@ package cmdutil
 
 import "runtime/debug"
 
-// Version is the version that the linker gave to package main, if any.
+// Version is the version that was set in package main at link time, if any.
 var Version string
 
-// BuildVersion names this build: as the Makefile says, or the module version
-// that `go install` recorded.
+// BuildVersion returns the version set by the Makefile, or else the module version recorded by `go install`.
 func BuildVersion() string {
 	if Version != "" {
 		return Version

@@ -21,7 +21,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// exportSilence is how long a node may send nothing of an export, as while it copies its state.
+// exportSilence is the idle timeout of an export stream. A node sends nothing while it copies its state, for example.
 const exportSilence = 2 * time.Minute
 
 // ExportCommand is the command holdfast export.
@@ -33,7 +33,7 @@ type ExportCommand struct {
 	Dir    string `arg:"" optional:"" type:"path" help:"Data directory of a stopped node to export instead of --admin. The directory is not modified."`
 }
 
-// Run answers no if anything was damaged, after it has written all the rest.
+// Run writes the export. If some data is damaged, it writes everything else and then returns an error.
 func (c *ExportCommand) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	if c.Dir != "" && slices.ContainsFunc(parsed.Path, func(p *kong.Path) bool { return p.Flag != nil && p.Flag.Name == "admin" }) {
 		return cmdutil.UsageError("pass a data directory or --admin, not both; use --output to name the output file")
@@ -53,7 +53,7 @@ func (c *ExportCommand) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	return nil
 }
 
-// toOutput calls write with where the export goes. A file is removed if that fails.
+// toOutput calls write with stdout or the --output file. On failure it removes the file.
 func (c *ExportCommand) toOutput(out *cmdutil.Console, write func(io.Writer) error) error {
 	if c.Output == "" || c.Output == "-" {
 		return write(out.Stdout)
@@ -71,7 +71,7 @@ func (c *ExportCommand) toOutput(out *cmdutil.Console, write func(io.Writer) err
 	return nil
 }
 
-// export reads the lines on their way to w, as an import will.
+// export writes the export to w, and validates it on the way by parsing each line as an import would.
 func (c *ExportCommand) export(out *cmdutil.Console, w io.Writer) (export.Counts, error) {
 	produce := c.fromNode
 	if c.Dir != "" {
@@ -94,7 +94,7 @@ func (c *ExportCommand) export(out *cmdutil.Console, w io.Writer) (export.Counts
 	return counts, buffer.Flush()
 }
 
-// followExport tells progress and gaps until the export ends.
+// followExport reads an export to its end, printing progress and any gaps to stderr.
 func followExport(out *cmdutil.Console, records *export.Reader) (counts export.Counts, err error) {
 	progress, total := cmdutil.CountProgress(out), 0
 	for out.Ctx.Err() == nil {
@@ -121,7 +121,7 @@ func followExport(out *cmdutil.Console, records *export.Reader) (counts export.C
 	return counts, context.Cause(out.Ctx)
 }
 
-// fromDir exports as of the last entry: nothing expires because the folder has lain around.
+// fromDir exports a data directory as of its last log entry, so messages do not expire while the directory is unused.
 func (c *ExportCommand) fromDir(ctx context.Context, w io.Writer) error {
 	dir, err := c.directory(c.Dir)
 	if err != nil {
@@ -161,7 +161,7 @@ func (c *ExportCommand) fromNode(ctx context.Context, w io.Writer) error {
 	return nil
 }
 
-// timedReader runs a timer of exportSilence during each Read.
+// timedReader arms timer with exportSilence for the duration of each Read, to detect a stalled stream.
 type timedReader struct {
 	from  io.Reader
 	timer *time.Timer

@@ -22,7 +22,7 @@ type ImportCommand struct {
 	File         string `arg:"" type:"path" help:"File written by holdfast export."`
 }
 
-// Run answers no if the broker has refused anything, after it has sent all the rest.
+// Run imports the file. If the broker rejects some items, it sends all the others and then returns an error.
 func (c *ImportCommand) Run(out *cmdutil.Console) error {
 	endpoint, err := importer.ParseEndpoint(c.Endpoint)
 	if err != nil {

@@ -22,7 +22,7 @@ func dataDirectory(path string, keys *keyring.Ring) store.Directory {
 	return store.Directory{Path: path, MasterKeys: keys, Services: services.All().Registry()}
 }
 
-// Unlock returns a data directory and its data key, which is nil if it is not encrypted.
+// Unlock returns the data directory at path and its data key. The key is nil if the directory is not encrypted.
 func (f MasterKeyFlag) Unlock(path string) (store.Directory, *encryption.Key, error) {
 	dir, err := f.directory(path)
 	if err != nil {

@@ -23,7 +23,7 @@ type RecoverCommand struct {
 	Dirs   []string `arg:"" name:"dir" type:"path" help:"Data directories of stopped members. The first is recovered unless another is newer; the others are only read."`
 }
 
-// Run answers yes when the first folder is a cluster of one, or with DryRun could become one.
+// Run turns the first directory into a single-node cluster. With --dry-run it only checks that this is possible.
 func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	keys, err := servecmd.ReadMasterKeyFile(c.MasterKeyFile)
 	if err != nil {
@@ -47,7 +47,7 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	case !chosen.Unfinished:
 		report.Loss = new(recovery.Assess(chosen, others))
 	}
-	// Before the change, which removes the evidence, and may be cut off.
+	// Print the findings first, because recovery destroys the evidence for them and may be interrupted.
 	findings := out.Stdout
 	if c.JSON {
 		findings = out.Stderr
@@ -57,7 +57,7 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	}
 	if report.Outcome == recoverPossible && !c.DryRun {
 		_, _ = fmt.Fprintf(out.Stderr, "recovering %q\n", chosen.Dir)
-		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // an unfinished recovery no longer tells
+		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // Loss is unknown when resuming an interrupted recovery, so assume a minority
 		made, err := store.ForceNew(out.Ctx, chosen.Dir, store.ForceNewOptions{Minority: minority, MasterKeys: keys, Services: services.All().Registry()})
 		if err != nil {
 			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
@@ -86,7 +86,7 @@ func readStartNeeds(ctx context.Context, dir store.Directory) (needs store.Start
 
 func (c *RecoverCommand) survey(out *cmdutil.Console, keys *keyring.Ring) (directories []store.SurveyedDir, err error) {
 	for i, dir := range c.Dirs {
-		if dir == "" { // an unset variable, not the working directory
+		if dir == "" { // probably an unset shell variable; do not treat it as the working directory
 			return nil, cmdutil.UsageError("directory %d is an empty string", i+1)
 		}
 		dir = cmdutil.WholePath(dir)
@@ -105,7 +105,7 @@ func (c *RecoverCommand) survey(out *cmdutil.Console, keys *keyring.Ring) (direc
 	return directories, nil
 }
 
-// surveyDir leaves the survey behind when ctx is done: it only reads, and may take minutes.
+// surveyDir runs dir.Survey, which may take minutes. It is read-only, so it is simply abandoned when ctx is done.
 func surveyDir(ctx context.Context, dir store.Directory) (store.SurveyedDir, error) {
 	var directory store.SurveyedDir
 	done := make(chan error, 1)

@@ -16,21 +16,21 @@ import (
 const (
 	recoverRefused  = "refused"
 	recoverNeedless = "not-needed"
-	recoverPossible = "possible" // of a dry run
+	recoverPossible = "possible" // a dry run found that recovery would succeed
 	recoverDone     = "recovered"
 )
 
 // recoverReport is what holdfast recover found and did.
 type recoverReport struct {
 	Outcome   string         `json:"outcome"`
-	Dirs      []shownDir     `json:"folders"` // the chosen one first
+	Dirs      []shownDir     `json:"folders"` // the directory chosen for recovery comes first
 	Loss      *recovery.Loss `json:"loss,omitempty"`
-	ClusterID string         `json:"cluster_id,omitempty"` // the new one
+	ClusterID string         `json:"cluster_id,omitempty"` // ID of the new cluster
 
-	needs store.StartNeeds // of the chosen directory
+	needs store.StartNeeds // keys needed to start a node on the chosen directory
 }
 
-// shownDir is a store.SurveyedDir as it was found.
+// shownDir is the JSON form of a store.SurveyedDir. It describes the directory before recovery.
 type shownDir struct {
 	Dir        string    `json:"dir"`
 	Node       string    `json:"node,omitempty"`
@@ -76,7 +76,7 @@ func (r *recoverReport) writeFindings(w io.Writer) error {
 	return cmdutil.Flush(table)
 }
 
-// lossLines tells a loss to a person. Last is the time of the last entry that is kept.
+// lossLines describes possible data loss to the user. last is the time of the last log entry that is kept.
 func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
 	if len(loss.Unseen) > 0 {
 		lines = append(lines, fmt.Sprintf("May be missing: writes that %s acknowledged after %s. Those sends are lost, and those deletes are undone.",
@@ -104,7 +104,7 @@ func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
 	return lines
 }
 
-// conclusion says what has become of the chosen folder, and what to do next.
+// conclusion returns the closing text: what happened to the chosen directory, and what to do next.
 func (r *recoverReport) conclusion() string {
 	f := r.Dirs[0]
 	serve := startCommand(f.Node, f.Dir, r.needs)
@@ -120,8 +120,8 @@ func (r *recoverReport) conclusion() string {
 	return ""
 }
 
-// revocationWarning is printed by the commands that return a cluster to an earlier state. That state
-// cannot tell what was revoked later, so the warning does not depend on its contents.
+// revocationWarning returns the warning of commands that roll a cluster back to an earlier state. That state has no
+// record of later revocations, so the warning is printed regardless of its contents.
 func revocationWarning(when string) string {
 	return "Warning: access keys and tokens that were revoked " + when + " are valid again, and changes to users, policies " +
 		"and the access setting are undone. Repeat them before clients can reach the node."

@@ -24,13 +24,13 @@ type SnapshotCommand struct {
 	Restore snapshotRestore `cmd:"" help:"Restore a backup into the data directory of a new single-node cluster."`
 }
 
-// backupFile is embedded in the commands that take a backup.
+// backupFile is embedded in the commands that have a backup file as their argument.
 type backupFile struct {
 	cmdutil.JSONFlag
 	File string `arg:"" type:"path" help:"Path of the backup file."`
 }
 
-// read calls use with the file, which is decrypted if necessary.
+// read opens the backup file and calls use with a reader that decrypts it if necessary.
 func (c *backupFile) read(out *cmdutil.Console, masterKeyFile string, use func(*backup.Reader, *keyring.Ring) error) error {
 	keys, err := servecmd.ReadMasterKeyFile(masterKeyFile)
 	if err != nil {
@@ -55,7 +55,7 @@ func (c *backupFile) read(out *cmdutil.Console, masterKeyFile string, use func(*
 	return nil
 }
 
-// tell writes the answer, or the text for people.
+// tell prints response as JSON if --json is set, and text otherwise.
 func (c *backupFile) tell(out *cmdutil.Console, response any, text string) error {
 	if c.JSON {
 		return cmdutil.WriteJSON(out.Stdout, response)
@@ -66,7 +66,7 @@ func (c *backupFile) tell(out *cmdutil.Console, response any, text string) error
 
 const backupProgressEvery = 2 * time.Second
 
-// backupProgress tells on stderr how much of a backup is read, and stops at Ctrl-C.
+// backupProgress returns a callback that prints to stderr how much of a backup has been read, and fails on Ctrl-C.
 func backupProgress(out *cmdutil.Console, total int64) func(done int64) error {
 	told := time.Now()
 	return func(done int64) error {
@@ -94,14 +94,14 @@ type snapshotVerify struct {
 	MasterKeyFlag
 }
 
-// Run answers yes when everything in the backup can be restored.
+// Run succeeds only if everything in the backup can be restored.
 func (c *snapshotVerify) Run(out *cmdutil.Console) error {
 	return c.read(out, c.MasterKeyFile, func(r *backup.Reader, keys *keyring.Ring) error {
 		others, othersText, secretsKey := map[string]int{}, "", ""
 		r.Inspect = func(v raftfsm.View) {
 			secretsKey = v.Identities().MasterKey()
 			for _, other := range usage.Others(v.Usage()) {
-				if other.Kind.Name == "pending invocations" { // Contents.Jobs includes them
+				if other.Kind.Name == "pending invocations" { // already counted in backup.Contents.Jobs
 					continue
 				}
 				others[strings.ReplaceAll(other.Kind.Name, " ", "_")] = other.Count
@@ -147,7 +147,7 @@ type snapshotRestore struct {
 	Encrypt bool `help:"Encrypt the new data directory with the keys in --master-key-file. This is implied if the backup is encrypted."`
 }
 
-// Validate is called by kong.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *snapshotRestore) Validate() error {
 	if c.Encrypt && c.MasterKeyFile == "" {
 		return servecmd.ErrEncryptNeedsKey
@@ -172,12 +172,12 @@ func (c *snapshotRestore) Run(out *cmdutil.Console) error {
 		response := struct {
 			ClusterID string        `json:"cluster_id"`
 			Node      string        `json:"node"`
-			Paused    int           `json:"paused"`    // subscriptions, targets, schedules and event source mappings
-			Encrypted bool          `json:"encrypted"` // the new directory
+			Paused    int           `json:"paused"`    // number of paused subscriptions, targets, schedules and event source mappings
+			Encrypted bool          `json:"encrypted"` // whether the new data directory is encrypted
 			Backup    backup.Header `json:"backup"`
 		}{made.Identity.ClusterID, c.Node, made.Paused, made.Needs.Encrypted, r.Header}
 		text := fmt.Sprintf("Restored %s.\n", backupOrigin(r.Header))
-		if !response.Encrypted { // otherwise startCommand says that it is
+		if !response.Encrypted { // for an encrypted directory, startCommand adds its own note
 			text += "The directory is not encrypted. To encrypt it, restore to a new directory with --encrypt.\n"
 		}
 		text += fmt.Sprintf("Start the new cluster %s with:\n%s", response.ClusterID, startCommand(c.Node, c.Data, made.Needs))
@@ -189,8 +189,8 @@ func (c *snapshotRestore) Run(out *cmdutil.Console) error {
 	})
 }
 
-// lacksKey reports whether keys lack the master key of the secret access keys. That can differ from
-// the key that opens a backup or a data directory, between a restart with a new key and a reseal.
+// lacksKey reports whether keys lacks needed, the master key that encrypts the secret access keys. Between a restart
+// with a new master key and a reseal, it can differ from the key that opens the backup or data directory.
 func lacksKey(keys *keyring.Ring, needed string) bool {
 	return needed != "" && !slices.Contains(keys.Fingerprints(), needed)
 }

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// backupSilence is how long a node may send nothing. It takes a snapshot before the first byte.
+// backupSilence is the idle timeout of a backup stream. The node takes a snapshot before it sends the first byte.
 const backupSilence = 5 * time.Minute
 
 type snapshotSave struct {
@@ -22,11 +22,11 @@ type snapshotSave struct {
 	backupFile
 }
 
-// savedBackup is the answer of snapshot save.
+// savedBackup is the JSON output of snapshot save.
 type savedBackup struct {
 	File string `json:"file"`
 	backup.Header
-	Damaged uint64 `json:"damaged"` // bodies
+	Damaged uint64 `json:"damaged"` // number of damaged message bodies
 }
 
 func (c *snapshotSave) Run(out *cmdutil.Console) error {

@@ -11,9 +11,9 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// startCommand is the command that starts a single node on a restored or recovered data directory.
-// Keys are not in the directory, so the command takes those that it needs from the environment, and
-// the shell stops with a message if one is missing.
+// startCommand returns the shell command that starts a single node on a restored or recovered data directory. The
+// directory holds no keys, so the command reads the required ones from environment variables, and the shell fails with
+// a message if a variable is unset.
 func startCommand(node, dir string, needs store.StartNeeds) string {
 	command := fmt.Sprintf("  holdfast serve --node %s --data %s --expect-data%s", cmdutil.ShellQuote(node), cmdutil.ShellQuote(dir), localAdminFlag())
 	var notes string
@@ -43,7 +43,7 @@ func flagFromEnvironment(flag string) string {
 	return fmt.Sprintf(` --%s "${%s_%s:?}"`, flag, cmdutil.EnvPrefix, strings.ToUpper(strings.ReplaceAll(flag, "-", "_")))
 }
 
-// localAdminFlag overrides a HOLDFAST_ADMIN that names other machines, such as those of the old cluster.
+// localAdminFlag returns an --admin flag to override HOLDFAST_ADMIN if that names other hosts, such as the old cluster.
 func localAdminFlag() string {
 	value := os.Getenv(cmdutil.AdminVariable)
 	host, err := peer.SplitAddress(strings.TrimPrefix(adminclient.URL(value), "http://"))

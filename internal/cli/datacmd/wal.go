@@ -32,7 +32,7 @@ type WALReport struct {
 	Stable    walStable     `json:"stable"`
 	Snapshots []walSnapshot `json:"snapshots"` // newest first
 	Bodies    walBodies     `json:"bodies"`
-	// ChecksumsOnly is set if the directory is encrypted and there was no key.
+	// ChecksumsOnly is set if only checksums were verified, because the directory is encrypted and no key was given.
 	ChecksumsOnly bool `json:"checksums_only,omitempty"`
 }
 
@@ -46,7 +46,7 @@ type walLog struct {
 }
 
 type walStable struct {
-	Locked   bool   `json:"locked"` // by a running node; the rest is unknown then
+	Locked   bool   `json:"locked"` // a running node holds the lock, so the other fields are unknown
 	Term     uint64 `json:"term"`
 	VoteTerm uint64 `json:"vote_term"`
 	VotedFor string `json:"voted_for"`
@@ -59,7 +59,7 @@ type walSnapshot struct {
 	Size  int64  `json:"size"`
 }
 
-// walBodies are those in the segments of the newest snapshot.
+// walBodies summarizes the message bodies in the segments of the newest snapshot.
 type walBodies struct {
 	Segments int    `json:"segments"`
 	Bodies   uint64 `json:"bodies"`
@@ -68,7 +68,7 @@ type walBodies struct {
 	Bytes    int64  `json:"bytes"`
 }
 
-// Run answers yes when all of the folder is intact.
+// Run verifies the data directory, and succeeds only if all of it is intact.
 func (c *walVerify) Run(out *cmdutil.Console) error {
 	dir, err := c.directory(c.Dir)
 	if err != nil {
@@ -80,7 +80,7 @@ func (c *walVerify) Run(out *cmdutil.Console) error {
 	}
 	report := newWALReport(found)
 	if dir.MasterKeys != nil && report.OK && !report.Stable.Locked {
-		// The log may hold a reseal, so the snapshot alone does not tell.
+		// Replay the log too: a reseal after the snapshot may have changed which master key is needed.
 		err := dir.ReadState(out.Ctx, func(v raftfsm.View, _ error) error {
 			if needed := v.Identities().MasterKey(); lacksKey(dir.MasterKeys, needed) {
 				report.Notes = append(report.Notes, lackingKeyText(needed))

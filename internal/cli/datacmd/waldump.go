@@ -28,9 +28,8 @@ type walDump struct {
 	To   uint64 `placeholder:"N" help:"Index of the last entry to print (default: the end of the log)."`
 }
 
-// DumpLine is one command of an entry, or an entry of raft's own. Result is
-// missing where it cannot be known: before the snapshot, and beside a running
-// node.
+// DumpLine is one line of wal dump output: a command in a log entry, or a Raft-internal entry. Result is empty if it
+// cannot be recomputed, which is the case for entries up to the snapshot and while a node is using the directory.
 type DumpLine struct {
 	Index    uint64   `json:"index"`
 	Term     uint64   `json:"term"`
@@ -39,15 +38,15 @@ type DumpLine struct {
 	Account  string   `json:"account,omitempty"`
 	Queue    string   `json:"queue,omitempty"`
 	Topic    string   `json:"topic,omitempty"`
-	Resource string   `json:"resource,omitempty"` // of another service, such as the UUID of an event source mapping
-	Changes  []string `json:"changes,omitempty"`  // of identities; their values may be secret
+	Resource string   `json:"resource,omitempty"` // resource of another service, such as the UUID of an event source mapping
+	Changes  []string `json:"changes,omitempty"`  // names of the IAM changes; values are omitted because they may be secret
 	Result   string   `json:"result,omitempty"`
 
-	isRead bool // of a log of version 1; its answer is not worked out again
+	isRead bool // a read command in a version 1 log; its result is not recomputed
 }
 
-// Run prints the entries asked for. The log holds no results, so it works them
-// out again, as a restart would: from the newest snapshot on.
+// Run prints the requested entries. The log stores no results, so Run recomputes them by replaying the log from the
+// newest snapshot, as a restart would.
 func (c *walDump) Run(out *cmdutil.Console) error {
 	if c.To != 0 && c.To < c.From {
 		return cmdutil.UsageError("--to %d is before --from %d", c.To, c.From)
@@ -84,8 +83,8 @@ func (c *walDump) Run(out *cmdutil.Console) error {
 	})
 }
 
-// replayFrom returns the state of the newest snapshot, or an empty one; nil if
-// a running node may be changing the folder.
+// replayFrom returns a state machine restored from the newest snapshot, or an empty one if there is no snapshot. It
+// returns nil if a running node may be modifying the directory.
 func replayFrom(services *raftfsm.Registry, dir string, key *encryption.Key) (*raftfsm.Machine, error) {
 	if _, err := os.Stat(filepath.Join(dir, wal.StableFile)); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -101,8 +100,8 @@ func replayFrom(services *raftfsm.Registry, dir string, key *encryption.Key) (*r
 	return machine, errors.Join(err, lock.Close())
 }
 
-// restoreNewest returns a shadow of the newest snapshot: results are shown
-// without the contents of messages.
+// restoreNewest restores the newest snapshot into a shadow state machine, which keeps no message contents. The printed
+// results do not need them.
 func restoreNewest(services *raftfsm.Registry, dir string, key *encryption.Key) (*raftfsm.Machine, error) {
 	machine := services.NewShadow()
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
@@ -115,8 +114,8 @@ func restoreNewest(services *raftfsm.Registry, dir string, key *encryption.Key) 
 	return machine, Restore(machine, snapshots, 0)
 }
 
-// Restore puts the snapshot into the machine, if there is one from which a log that
-// begins with first goes on.
+// Restore loads the newest snapshot into machine. It does nothing if there is no snapshot, or if there is a gap between
+// the snapshot and a log that starts at index first.
 func Restore(machine *raftfsm.Machine, snapshots *wal.Snapshots, first uint64) error {
 	list, err := snapshots.List()
 	if err != nil || len(list) == 0 || list[0].Index+1 < first {
@@ -133,13 +132,13 @@ func Restore(machine *raftfsm.Machine, snapshots *wal.Snapshots, first uint64) e
 	return nil
 }
 
-// Replay applies an entry if it is the next one, and describes its outcomes.
+// Replay applies a command entry that machine has not applied yet, and returns a description of each outcome.
 func Replay(machine *raftfsm.Machine, entry *raft.Log) []string {
 	if machine == nil || entry.Index <= machine.AppliedIndex() || entry.Type != raft.LogCommand {
 		return nil
 	}
 	kept := *entry
-	kept.Data = append([]byte(nil), entry.Data...) // the state keeps bodies, the scan its buffer
+	kept.Data = append([]byte(nil), entry.Data...) // copy, because the state machine retains bodies and the scan reuses its buffer
 	applied, ok := machine.Apply(&kept).(*raftfsm.Applied)
 	if !ok {
 		return nil
@@ -186,7 +185,7 @@ func batchText(entries, refused int) string {
 	return fmt.Sprintf("ok, %d of %d refused", refused, entries)
 }
 
-// linesOf describes an entry, but for its results.
+// linesOf converts a log entry to dump lines, leaving Result empty.
 func linesOf(services *raftfsm.Registry, entry *raft.Log) ([]DumpLine, error) {
 	line := DumpLine{Index: entry.Index, Term: entry.Term, Kind: strings.TrimPrefix(entry.Type.String(), "Log")}
 	if entry.Type != raft.LogCommand {

@@ -47,7 +47,7 @@ func (c *busList) Run(out *cmdutil.Console) error {
 	return cmdutil.Flush(table)
 }
 
-// oneBus is embedded in the commands about the rules of a bus.
+// oneBus is embedded in the commands that operate on the rules of one event bus.
 type oneBus struct {
 	reader
 	Account string `placeholder:"ID" help:"Account that owns the bus (default: your user's account, or the cluster's default account)."`

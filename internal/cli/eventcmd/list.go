@@ -23,7 +23,7 @@ type reader struct {
 	adminclient.StaleFlag
 }
 
-// readPages joins the pages of a list, from the cursor in query, until it has limit items.
+// readPages fetches and joins the pages of a list, starting at the cursor in query, until it has limit items.
 func readPages[T any](out *cmdutil.Console, c *reader, path string, query url.Values, limit int) (targetadmin.Page[T], error) {
 	all := targetadmin.Page[T]{Items: []T{}}
 	for more := true; more; more = all.Next != "" && len(all.Items) < limit {

@@ -48,7 +48,7 @@ func (c *busMatch) Run(out *cmdutil.Console) error {
 	return writeMatches(out.Stdout, &all)
 }
 
-// event is the body of the request.
+// event returns the JSON request body that describes the event to test.
 func (c *busMatch) event(out *cmdutil.Console) ([]byte, error) {
 	detail := c.Detail
 	if detail == "-" {

@@ -24,7 +24,7 @@ type scheduleList struct {
 	After   string `env:"-" placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *scheduleList) Validate() error {
 	if c.Limit < 1 {
 		return fmt.Errorf("--limit %d: expected 1 or more", c.Limit)

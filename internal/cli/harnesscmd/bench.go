@@ -55,8 +55,8 @@ func (c *BenchCommand) options() bench.Options {
 	}
 }
 
-// signer has the key of the environment. It is nil without one, and for an endpoint that the
-// harness would refuse, such as Amazon's, where that key may be good too.
+// signer returns a function that signs requests with the access key from the environment. It returns nil if there is no
+// key, or if the harness would reject the endpoint: on an AWS endpoint, for example, the key might also be valid.
 func (c *BenchCommand) signer() bench.Signer {
 	t, err := (&targetFlags{Endpoint: c.Endpoint}).target()
 	if err != nil || t.AccessKey == "" {
@@ -68,8 +68,8 @@ func (c *BenchCommand) signer() bench.Signer {
 	}
 }
 
-// Validate is called by kong when all flags have their values. A zero would
-// stand for a default.
+// Validate checks the flags. Kong calls it after parsing. Zero is rejected because package bench would replace it with
+// a default.
 func (c *BenchCommand) Validate() error {
 	for _, n := range []struct {
 		flag  string
@@ -97,7 +97,7 @@ func (c *BenchCommand) Validate() error {
 	return c.options().Validate()
 }
 
-// Run prints the table while it grows.
+// Run runs the benchmark and prints each row of results as it becomes available.
 func (c *BenchCommand) Run(out *cmdutil.Console) error {
 	if c.Backlog > 0 {
 		_, err := bench.Backlog(out.Ctx, c.options(), c.Backlog, out.Stdout)
@@ -115,7 +115,7 @@ func (c *BenchCommand) Run(out *cmdutil.Console) error {
 	return err
 }
 
-// EchoCommand is what bench measures against, in a process of its own.
+// EchoCommand runs the HTTP echo server that bench starts in a separate process as its baseline.
 type EchoCommand struct{}
 
 // Run serves until the process is asked to stop.

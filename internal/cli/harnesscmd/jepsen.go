@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/jepsen/report"
 )
 
-// exitJepsenUsage is EX_USAGE of sysexits.h: 2 is a verdict here.
+// exitJepsenUsage is EX_USAGE from sysexits.h. The usual code 2 is taken by the verdict "unknown".
 const exitJepsenUsage = 64
 
 var verdictCodes = map[report.Verdict]int{report.Valid: 0, report.Violation: 1, report.Unknown: 2, report.Error: 3}
@@ -36,12 +36,12 @@ func (JepsenCommand) Help() string {
 	return "Exit codes: 0 valid, 1 violation, 2 unknown, 3 error, 64 usage error."
 }
 
-// verdictError ends the process with the code of a verdict that has been printed.
+// verdictError makes the process exit with the code of a verdict. It has no message, as the report is already printed.
 type verdictError report.Verdict
 
 func (verdictError) Error() string { return "" }
 
-// JepsenExitCode keeps any failure from looking like a violation.
+// JepsenExitCode maps err to an exit code, so that an ordinary failure is never mistaken for a violation (code 1).
 func JepsenExitCode(err error) int {
 	if verdict, ok := errors.AsType[verdictError](err); ok {
 		return verdictCodes[report.Verdict(verdict)]
@@ -59,12 +59,12 @@ func endWith(verdict report.Verdict) error {
 	return verdictError(verdict)
 }
 
-// verdictFlags are embedded in the commands that end in a verdict.
+// verdictFlags is embedded in the commands that produce a verdict.
 type verdictFlags struct {
 	cmdutil.JSONFlag
 }
 
-// print writes the report of a result. An error but of usage becomes a report as well.
+// print writes the report of a result. Any error other than a usage error becomes a report with the verdict Error.
 func (f verdictFlags) print(out *cmdutil.Console, result *jepsen.Result, err error) (*report.Report, error) {
 	if errors.Is(err, jepsen.ErrUsage) {
 		return nil, err
@@ -78,7 +78,7 @@ func (f verdictFlags) print(out *cmdutil.Console, result *jepsen.Result, err err
 	return result.Report, result.Report.WriteText(out.Stdout, result.Operations)
 }
 
-// runFlags are embedded in the commands that make runs.
+// runFlags is embedded in the commands that execute test runs.
 type runFlags struct {
 	targetFlags
 	Out    string `type:"path" placeholder:"DIR" help:"Directory for histories and reports (default: a new directory in ./holdfast-runs)."`
@@ -86,7 +86,7 @@ type runFlags struct {
 	verdictFlags
 }
 
-// runOnce makes a run, prints its report and enters it in the ledger.
+// runOnce executes one test run, prints its report and appends it to the ledger.
 func (f *runFlags) runOnce(out *cmdutil.Console, c jepsen.Config) (*report.Report, error) {
 	if err := f.checkLedger(); err != nil {
 		return nil, cmdutil.UsageError("--ledger: %w", err)
@@ -104,7 +104,7 @@ func (f *runFlags) runOnce(out *cmdutil.Console, c jepsen.Config) (*report.Repor
 	return r, err
 }
 
-// checkLedger refuses a file that is no ledger, and a new one without a folder.
+// checkLedger returns an error if --ledger names a file that is not a ledger, or a new file in a missing directory.
 func (f *runFlags) checkLedger() error {
 	if f.Ledger == "" {
 		return nil
@@ -116,12 +116,12 @@ func (f *runFlags) checkLedger() error {
 	return err
 }
 
-// holdSignals keeps a second Ctrl-C, a hangup and a closed pipe from ending the
-// process before it has undone its faults and given its verdict.
+// holdSignals prevents a second Ctrl-C, SIGHUP or SIGPIPE from killing the process before it has reverted the injected
+// faults and printed its verdict.
 func holdSignals(out *cmdutil.Console) (release func()) {
 	cmdutil.OutliveReaders()
 	signal.Notify(make(chan os.Signal, 1), cmdutil.StopSignals()...)
-	if signal.Ignored(syscall.SIGHUP) { // as by nohup
+	if signal.Ignored(syscall.SIGHUP) { // for example under nohup
 		return func() {}
 	}
 	out.Ctx, release = signal.NotifyContext(out.Ctx, syscall.SIGHUP)

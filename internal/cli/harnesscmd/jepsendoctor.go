@@ -17,12 +17,12 @@ type jepsenDoctor struct {
 	cmdutil.JSONFlag
 }
 
-// ability is a fault or a workload, as doctor lists it.
+// ability is a fault or a workload in the output of jepsen doctor.
 type ability struct {
 	Name     string `json:"name"`
 	Family   string `json:"family,omitempty"`
 	Summary  string `json:"summary"`
-	Obstacle string `json:"obstacle,omitempty"` // why it is not possible here
+	Obstacle string `json:"obstacle,omitempty"` // why it is unavailable on this machine; empty if it is available
 }
 
 func (c *jepsenDoctor) Run(out *cmdutil.Console) error {

@@ -16,7 +16,7 @@ type modeFlag struct {
 	Mode string `enum:",netns,loopback" default:"" placeholder:"netns|loopback" help:"How nodes are isolated: netns uses network namespaces and requires root, and loopback uses proxies (default: netns if available)."`
 }
 
-// planFlags say what a new run does.
+// planFlags holds the flags that define the workloads and faults of a new test run.
 type planFlags struct {
 	Seed *uint64 `placeholder:"N" help:"Seed for the fault plan and the clients' choices (default: random)."`
 	modeFlag

@@ -17,7 +17,7 @@ type jepsenSoak struct {
 	planFlags
 }
 
-// Run stops at the first violation or error, and keeps the folders of runs that are not valid.
+// Run repeats test runs until --hours is over or a run ends in a violation or error. It deletes valid runs' output.
 func (c *jepsenSoak) Run(out *cmdutil.Console) error {
 	if !(c.Hours > 0) {
 		return cmdutil.UsageError("--hours %v: must be greater than 0", c.Hours)
@@ -81,10 +81,10 @@ func (c *jepsenReplay) Run(out *cmdutil.Console) error {
 	}
 }
 
-// series is the reports of one run or more.
+// series holds the reports of one or more test runs.
 type series []*report.Report
 
-// conclude ends with the gravest verdict and the seed of the first run that had it.
+// conclude prints a summary and exits with the most severe verdict. The seed shown is that of the first such run.
 func (s series) conclude(out *cmdutil.Console, asJSON bool) error {
 	gravity := map[report.Verdict]int{report.Valid: 1, report.Unknown: 2, report.Error: 3, report.Violation: 4}
 	var sum report.Report

@@ -10,13 +10,13 @@ import (
 	"holdfast.internal/jepsen"
 )
 
-// binaryFlags say which programs the nodes of the harness run.
+// binaryFlags selects the holdfast binaries that the harness runs as nodes.
 type binaryFlags struct {
 	Binary      string `type:"existingfile" placeholder:"FILE" help:"The holdfast binary to test (default: the running binary)."`
 	UpgradeFrom string `type:"existingfile" placeholder:"FILE" help:"An older holdfast binary, for the rolling-upgrade fault."`
 }
 
-// targetFlags say what the harness tests.
+// targetFlags selects the system under test: a binary, or an existing cluster.
 type targetFlags struct {
 	binaryFlags
 	Endpoint  []string `placeholder:"URL" help:"API endpoints or load balancer of an existing cluster. The harness then starts no nodes."`
@@ -43,13 +43,13 @@ func (f *targetFlags) target() (jepsen.Target, error) {
 	t.Region = cmp.Or(f.Region, os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
 	t.AccessKey = cmp.Or(f.AccessKey, os.Getenv("AWS_ACCESS_KEY_ID"))
 	t.SecretKey = cmp.Or(f.SecretKey, os.Getenv("AWS_SECRET_ACCESS_KEY"))
-	if f.AccessKey == "" { // a token belongs to the key beside it
+	if f.AccessKey == "" { // AWS_SESSION_TOKEN is valid only with the access key from the environment
 		t.SessionToken = os.Getenv("AWS_SESSION_TOKEN")
 	}
 	return t, nil
 }
 
-// targetWords are the flags that name a target again, without its keys.
+// targetWords returns the command-line flags that select t again, without its credentials.
 func targetWords(t jepsen.Target) string {
 	var words strings.Builder
 	for _, flag := range []struct{ name, value string }{

@@ -43,7 +43,7 @@ func quotaCell(quota int) any {
 	return quota
 }
 
-// oneAccount is embedded in commands about an account as such.
+// oneAccount is embedded in the commands that add, change or remove an account.
 type oneAccount struct {
 	identityClient
 	ID string `arg:"" help:"12-digit account ID."`

@@ -13,13 +13,13 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// identityClient is embedded in the commands about identities.
+// identityClient sends admin port requests for the IAM commands, which embed it.
 type identityClient struct {
 	adminclient.OneNode
 	cmdutil.JSONFlag
 }
 
-// route is a path of the admin port, in segments that may be anything a person has typed.
+// route is an admin port path as a list of unescaped segments, which may contain arbitrary user input.
 type route []string
 
 func (c *identityClient) url(path route) (string, error) {
@@ -28,7 +28,7 @@ func (c *identityClient) url(path route) (string, error) {
 		if segment == "" {
 			return "", cmdutil.UsageError("a name or ID must not be empty")
 		}
-		if segment = url.PathEscape(segment); segment == "." || segment == ".." { // names too, and no steps in a path
+		if segment = url.PathEscape(segment); segment == "." || segment == ".." { // valid names, so escape the dots to prevent path traversal
 			segment = strings.Repeat("%2E", len(segment))
 		}
 		target = append(target, segment)
@@ -36,12 +36,12 @@ func (c *identityClient) url(path route) (string, error) {
 	return strings.Join(target, "/"), nil
 }
 
-// adminRequest is a request of an identityClient.
+// adminRequest describes an HTTP request that an identityClient sends to the admin port.
 type adminRequest struct {
 	method string
 	path   route
 	query  url.Values
-	body   any // sent as JSON; bytes as they are
+	body   any // encoded as JSON, except that a []byte is sent as is
 }
 
 func (c *identityClient) call(out *cmdutil.Console, r adminRequest, response any) error {
@@ -65,7 +65,7 @@ func (c *identityClient) call(out *cmdutil.Console, r adminRequest, response any
 	return adminclient.Call(out.Ctx, r.method, target, &body, adminclient.SettingTimeout, response)
 }
 
-// change sends a request whose answer says only that it is done.
+// change sends a request whose response only confirms the commit, and prints done on success.
 func (c *identityClient) change(out *cmdutil.Console, r adminRequest, done string) error {
 	var committed admin.Committed
 	if err := c.call(out, r, &committed); err != nil {
@@ -74,7 +74,7 @@ func (c *identityClient) change(out *cmdutil.Console, r adminRequest, done strin
 	return c.print(out, committed, done)
 }
 
-// print writes the answer in JSON, or else the lines.
+// print writes response as JSON if --json is set, and otherwise lines as a table.
 func (c *identityClient) print(out *cmdutil.Console, response any, lines ...string) error {
 	if c.JSON {
 		return cmdutil.WriteJSON(out.Stdout, response)
@@ -86,7 +86,7 @@ func (c *identityClient) print(out *cmdutil.Console, response any, lines ...stri
 	return cmdutil.Flush(table)
 }
 
-// row is a line of a table.
+// row formats cells as a tab-separated table row, with "-" for empty cells.
 func row(cells ...any) string {
 	texts := make([]string, len(cells))
 	for i, cell := range cells {
@@ -104,7 +104,7 @@ func timeOrNever(ms int64) string {
 	return cmdutil.TimeText(ms)
 }
 
-// accountClient is embedded in the commands about what is in one account. Its paths begin there.
+// accountClient is embedded in commands that work within one account. Its routes are relative to /accounts/ID.
 type accountClient struct {
 	identityClient
 	Account string `placeholder:"ID" help:"Account ID (default: the caller's account, or the cluster's default account)."`
@@ -125,6 +125,6 @@ func (c *accountClient) change(out *cmdutil.Console, r adminRequest, done string
 }
 
 func (c *accountClient) inAccount(out *cmdutil.Console, path route) (route, error) {
-	account, err := adminclient.AccountOr(out, c.Admin, c.Account, adminclient.StaleFlag{Stale: true}) // the request itself waits for a leader
+	account, err := adminclient.AccountOr(out, c.Admin, c.Account, adminclient.StaleFlag{Stale: true}) // a stale read is enough, because the main request waits for a leader
 	return append(route{"accounts", account}, path...), err
 }

@@ -38,7 +38,7 @@ func (c *keyList) Run(out *cmdutil.Console) error {
 	return c.print(out, keys, lines...)
 }
 
-// keys are those of a user, or without one those of all.
+// keys returns the access keys of user, or of all users in the account if user is empty.
 func (c *accountClient) keys(out *cmdutil.Console, user string) ([]admin.Key, error) {
 	keys := []admin.Key{}
 	if user != "" {
@@ -81,7 +81,7 @@ func (c *keyAdd) Run(out *cmdutil.Console) (err error) {
 
 var plainKeyID = regexp.MustCompile(`^[\w.-]+$`)
 
-// keyVariables is a key as shells, systemd and Docker read it. Without a secret it is the id alone.
+// keyVariables formats a key as environment variables for shells, systemd and Docker, or as its ID if it has no secret.
 func keyVariables(key admin.KeyPair) string {
 	if key.Secret == "" {
 		return key.ID
@@ -92,14 +92,14 @@ func keyVariables(key admin.KeyPair) string {
 	return "AWS_ACCESS_KEY_ID=" + key.ID + "\nAWS_SECRET_ACCESS_KEY=" + key.Secret
 }
 
-// oneKey is embedded in commands about a key that exists.
+// oneKey is embedded in the commands that operate on an existing access key.
 type oneKey struct {
 	identityClient
 	Account string `placeholder:"ID" help:"Search only this account for the key."`
 	ID      string `arg:"" help:"Access key ID."`
 }
 
-// changeKey finds the owner first: who has found a leaked key may know nothing but its id.
+// changeKey looks up the key's owner before changing the key, because the finder of a leaked key may know only its ID.
 func (c *oneKey) changeKey(out *cmdutil.Console, method string, body any, done string) (err error) {
 	accounts := []admin.Account{{ID: c.Account}}
 	if c.Account == "" {

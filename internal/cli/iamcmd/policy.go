@@ -107,7 +107,7 @@ type policyCheck struct {
 	Context  []string `placeholder:"KEY=VALUE" help:"Condition keys of the request, such as aws:SourceIp=10.1.2.3."`
 }
 
-// Run answers yes when the action is allowed.
+// Run prints the authorization decision, and succeeds only if the action is allowed.
 func (c *policyCheck) Run(out *cmdutil.Console) error {
 	check := admin.Check{User: c.User, Action: c.Action, Resource: c.Resource, Context: map[string][]string{}}
 	for _, pair := range c.Context {

@@ -8,8 +8,8 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// attributeArgs are NAME=VALUE arguments with AWS's attribute names, in command line order. The API validates them.
-// The field's hint tag is appended to the error for an argument of another form.
+// attributeArgs holds NAME=VALUE arguments with AWS attribute names, in command-line order. The API validates them. If
+// an argument is malformed, the field's "hint" struct tag is appended to the error.
 type attributeArgs []attributeArg
 
 type attributeArg struct{ name, value string }
@@ -34,7 +34,7 @@ func (a *attributeArgs) has(name string) bool {
 	return slices.ContainsFunc(*a, func(arg attributeArg) bool { return arg.name == name })
 }
 
-// setDefault adds an attribute unless the command line has it.
+// setDefault adds an attribute unless it was already given on the command line.
 func (a *attributeArgs) setDefault(name, value string) {
 	if !a.has(name) {
 		*a = append(*a, attributeArg{name, value})

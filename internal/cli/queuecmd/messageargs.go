@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// verbatim is an argument that keeps its surrounding white space, unlike a string.
+// verbatim is an argument that keeps its surrounding white space, which is trimmed from plain string arguments.
 type verbatim string
 
 // Decode implements kong.MapperValue.
@@ -21,8 +21,8 @@ func (v *verbatim) Decode(ctx *kong.DecodeContext) error {
 	return err
 }
 
-// messageArgs holds the arguments that queue send and topic publish share. Like all flags that carry
-// or select messages, they have no environment variable: a forgotten one would change later messages.
+// messageArgs holds the arguments shared by queue send and topic publish. Like all flags that carry or select messages,
+// they cannot be set from the environment, because a forgotten variable would alter later messages.
 type messageArgs struct {
 	Message         verbatim `arg:"" optional:"" help:"Message body, or - to read standard input. It is sent unchanged, including a final newline."`
 	File            string   `env:"-" type:"path" placeholder:"FILE" help:"Read the message body from this file."`
@@ -37,7 +37,7 @@ type sendResult struct {
 	SequenceNumber *string `json:"sequence_number,omitempty"`
 }
 
-// attributeValue has the fields of the MessageAttributeValue types of both SDK clients.
+// attributeValue holds the fields common to the MessageAttributeValue types of the SQS and SNS SDK clients.
 type attributeValue struct {
 	dataType, text *string
 	binary         []byte
@@ -96,7 +96,7 @@ func (m *messageArgs) attributes() (map[string]attributeValue, error) {
 	return values, nil
 }
 
-// read returns the body and attributes of a message for the queue or topic with that name.
+// read returns the body and attributes of a message for destination, the name of a queue or topic.
 func (m *messageArgs) read(out *cmdutil.Console, destination string) (string, map[string]attributeValue, error) {
 	if strings.HasSuffix(destination, ".fifo") && m.Group == "" {
 		return "", nil, cmdutil.UsageError("%s is FIFO, so --group is required", destination)
@@ -109,7 +109,7 @@ func (m *messageArgs) read(out *cmdutil.Console, destination string) (string, ma
 	return body, attributes, err
 }
 
-// optional is nil for an empty flag, so that the SDK omits the parameter.
+// optional returns nil for an empty flag value, so that the SDK omits the parameter.
 func optional(text string) *string {
 	if text == "" {
 		return nil

@@ -52,7 +52,7 @@ type oneQueue struct {
 	Name    string `arg:"" complete:"queues" help:"Name of the queue."`
 }
 
-// url is where the admin port has the queue.
+// url returns the queue's URL on the admin port.
 func (c *oneQueue) url(out *cmdutil.Console, stale adminclient.StaleFlag) (string, error) {
 	if err := checkQueueName(c.Name); err != nil {
 		return "", err
@@ -64,7 +64,7 @@ func (c *oneQueue) url(out *cmdutil.Console, stale adminclient.StaleFlag) (strin
 	return adminclient.QueueURL(c.Admin, account, c.Name), nil
 }
 
-// post sends a request to a route below the queue.
+// post sends request as JSON to path, which is relative to the queue's admin URL.
 func (c *oneQueue) post(out *cmdutil.Console, path string, request, response any) error {
 	queue, err := c.url(out, adminclient.StaleFlag{})
 	if err != nil {
@@ -102,18 +102,18 @@ func checkQueueName(name string) error {
 	return cmdutil.UsageError("invalid queue name %q: expected 1 to 80 letters, digits, hyphens or underscores, and .fifo at the end for a FIFO queue", name)
 }
 
-// queueError names the queue that an SQS request failed for.
+// queueError wraps the error of an SQS request with the name of the queue.
 func queueError(name string, err error) error {
 	return fmt.Errorf("queue %s: %w", name, awsclient.Cause(err))
 }
 
-// queueLook is embedded in commands that look into one queue.
+// queueLook is embedded in the read-only commands that inspect one queue.
 type queueLook struct {
 	oneQueue
 	adminclient.StaleFlag
 }
 
-// look asks for what is at path below the queue.
+// look sends a GET request to path, which is relative to the queue's admin URL, and decodes the response.
 func (c *queueLook) look(out *cmdutil.Console, path string, query url.Values, response any) error {
 	target, err := c.url(out, c.StaleFlag)
 	if err != nil {
@@ -151,7 +151,7 @@ func (c *queueList) Run(out *cmdutil.Console) error {
 	return cmdutil.Flush(table)
 }
 
-// ageText is an age in whole seconds.
+// ageText formats an age in milliseconds, truncated to whole seconds. It returns "-" for zero.
 func ageText(ms int64) string {
 	if ms == 0 {
 		return "-"
@@ -159,8 +159,7 @@ func ageText(ms int64) string {
 	return (time.Duration(ms) * time.Millisecond).Truncate(time.Second).String()
 }
 
-// deadLetterText is the name of the dead-letter queue, with a mark if there is
-// no such queue.
+// deadLetterText returns the name of q's dead-letter queue, marked "(missing)" if that queue does not exist.
 func deadLetterText(q *admin.Queue) string {
 	name := strings.TrimPrefix(q.DeadLetterQueue, q.Account+"/")
 	switch {
@@ -172,7 +171,7 @@ func deadLetterText(q *admin.Queue) string {
 	return name
 }
 
-// damageText is a remark on a queue that a panic closed.
+// damageText returns a note for a queue that was disabled after a panic, or "" for a healthy queue.
 func damageText(q *admin.Queue) string {
 	if q.Damaged {
 		return "\tdamaged: delete it and create it again"
@@ -193,7 +192,7 @@ func (c *queueShow) Run(out *cmdutil.Console) error {
 	return writeQueue(out.Stdout, &q)
 }
 
-// usageText is empty without a quota.
+// usageText formats a message count against its quota. It returns "" if there is no quota.
 func usageText(messages, quota int) string {
 	if quota == 0 {
 		return ""

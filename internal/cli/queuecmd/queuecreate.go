@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// defaultMaxReceives is the lowest maxReceiveCount that doctor accepts.
+// defaultMaxReceives is the default maxReceiveCount, the lowest value that holdfast doctor does not flag.
 const defaultMaxReceives = 5
 
 const redriveAttribute = string(sqs.RedrivePolicyAttribute)
@@ -41,7 +41,7 @@ func (c *queueChange) changesRedrivePolicy() bool {
 	return c.DeadLetterQueue != "" || c.MaxReceiveCount != nil
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *queueChange) Validate() error {
 	if c.changesRedrivePolicy() && c.Attributes.has(redriveAttribute) {
 		return errors.New("RedrivePolicy cannot be combined with --dead-letter-queue or --max-receive-count")
@@ -49,7 +49,7 @@ func (c *queueChange) Validate() error {
 	return nil
 }
 
-// addRedrivePolicy turns the dead-letter flags into an attribute. What they leave out comes from the current policy.
+// addRedrivePolicy builds RedrivePolicy from the dead-letter flags. Omitted values are taken from the current policy.
 func (c *queueChange) addRedrivePolicy(clients *awsclient.Clients, current string) error {
 	policy := struct {
 		Target   string      `json:"deadLetterTargetArn"`
@@ -76,7 +76,7 @@ func (c *queueChange) addRedrivePolicy(clients *awsclient.Clients, current strin
 	return nil
 }
 
-// attributeError adds the valid values to AWS's text for an invalid attribute value.
+// attributeError appends the range of valid values to AWS's error message for an invalid attribute value.
 func (c *queueChange) attributeError(err error) error {
 	err = queueError(c.Name, err)
 	for _, a := range c.Attributes {
@@ -105,7 +105,7 @@ func (c *queueChange) finish(out *cmdutil.Console, clients *awsclient.Clients, u
 
 type queueCreate struct{ queueChange }
 
-// Help is shown by kong below the summary.
+// Help returns the text that kong shows below the command's summary.
 func (*queueCreate) Help() string {
 	return "A name that ends in .fifo creates a FIFO queue. The command also succeeds if the queue already exists with the same attributes."
 }
@@ -135,7 +135,7 @@ func (c *queueCreate) Run(out *cmdutil.Console) error {
 
 type queueSet struct{ queueChange }
 
-// Help is shown by kong below the summary.
+// Help returns the text that kong shows below the command's summary.
 func (*queueSet) Help() string {
 	return "Attributes that you do not name keep their values. An empty value removes a policy, as in RedrivePolicy=."
 }

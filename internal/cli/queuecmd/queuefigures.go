@@ -15,7 +15,7 @@ func poisonText(q *admin.Queue) string {
 	return fmt.Sprintf("%d received at least three times, oldest %s", q.Poison, ageText(q.PoisonOldestMS))
 }
 
-// poisonRemark ends a line of queue list.
+// poisonRemark returns the note on poison messages for a row of queue list, or "" if there are none.
 func poisonRemark(q *admin.Queue) string {
 	if q.Poison == 0 {
 		return ""
@@ -23,7 +23,7 @@ func poisonRemark(q *admin.Queue) string {
 	return "\tpoison: " + poisonText(q)
 }
 
-// controlRemarks tell in a line of queue list why messages are not delivered.
+// controlRemarks returns the notes for a row of queue list that show a paused queue or parked message groups.
 func controlRemarks(q *admin.Queue) (text string) {
 	if q.Paused {
 		text = "\tpaused " + pauseText(q.PauseState)
@@ -34,7 +34,7 @@ func controlRemarks(q *admin.Queue) (text string) {
 	return text
 }
 
-// activityRows are the rows of queue show on how a queue is used; none if it has not recorded that.
+// activityRows returns the throughput and timing rows of queue show, or nil if the queue has recorded no activity.
 func activityRows(q *admin.Queue) [][2]string {
 	if q.ActivitySinceMS == 0 {
 		return nil
@@ -66,7 +66,7 @@ func drainText(q *admin.Queue) string {
 	return "never (the backlog is not shrinking)"
 }
 
-// groupRows are the rows of queue show on who blocks and who floods.
+// groupRows returns the rows of queue show that list locked FIFO message groups and noisy message groups.
 func groupRows(q *admin.QueueDetails) (rows [][2]string) {
 	for _, g := range q.Locked {
 		rows = append(rows, [2]string{"locked group", fmt.Sprintf("%s since %s (%s): receive count %d, %d in flight, %d blocked",

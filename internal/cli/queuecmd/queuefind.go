@@ -22,7 +22,7 @@ type queueFind struct {
 	After     string   `placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *queueFind) Validate() error {
 	_, isID := admin.ParseMessageID(c.MessageID)
 	switch {
@@ -38,7 +38,7 @@ func (c *queueFind) Validate() error {
 	return nil
 }
 
-// Run answers yes when a message was found. A search that breaks off prints what it has, and where to go on.
+// Run succeeds only if a message matches. An interrupted search prints its matches so far and a cursor to resume from.
 func (c *queueFind) Run(out *cmdutil.Console) error {
 	found, err := c.search(out)
 	switch {
@@ -66,13 +66,13 @@ func (c *queueFind) search(out *cmdutil.Console) (admin.MessagePage, error) {
 		if err := c.look(out, "/messages", query, &page); err != nil {
 			return found, err
 		}
-		if page.Scanned == nil { // it has ignored the filter
+		if page.Scanned == nil { // an older node ignores the search parameters
 			return found, errors.New("this node runs an older version that cannot search; upgrade it or use another node")
 		}
 		found.Messages, found.Next = append(found.Messages, page.Messages...), page.Next
 		*found.Scanned += *page.Scanned
 		if c.MessageID != "" && len(found.Messages) > 0 {
-			found.Next = "" // there is no second one
+			found.Next = "" // MessageIds are unique, so stop searching
 		}
 		if found.Next == "" || len(found.Messages) >= c.Limit {
 			return found, nil

@@ -17,7 +17,7 @@ type queuePark struct {
 	Group string `env:"-" required:"" placeholder:"ID" help:"MessageGroupId of a group that has messages."`
 }
 
-// Help is shown by kong below the summary.
+// Help returns the text that kong shows below the command's summary.
 func (*queuePark) Help() string {
 	return "The group's messages stay in the queue, in order, and new ones are added behind them. " +
 		"None is delivered until you run queue unpark, and they still expire at the end of the retention period."
@@ -38,14 +38,14 @@ type queueUnpark struct {
 	Head  string `env:"-" enum:"retry,dead-letter,delete" default:"retry" placeholder:"retry|dead-letter|delete" help:"What to do with the first message of each group (default: ${default})."`
 }
 
-// Help is shown by kong below the summary.
+// Help returns the text that kong shows below the command's summary.
 func (*queueUnpark) Help() string {
 	return "Delivery continues in order, and the receive counts of the group's messages are reset. " +
 		"With --head dead-letter or delete, a group whose first message is in flight stays parked, and the command exits with 1. " +
 		"Both remove only the message at which the group was parked. If that has left the queue, the group is unparked and nothing is removed."
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *queueUnpark) Validate() error {
 	if c.All == (c.Group != "") {
 		return errors.New("specify either --group or --all")
@@ -101,7 +101,7 @@ type queueParked struct {
 	After string `env:"-" placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *queueParked) Validate() error {
 	if c.Limit < 1 || c.Limit > 1000 {
 		return fmt.Errorf("--limit %d: expected 1 to 1000", c.Limit)
@@ -129,7 +129,7 @@ func (c *queueParked) Run(out *cmdutil.Console) error {
 	return err
 }
 
-// countText is "1 group" or "2 groups".
+// countText formats a count with a singular or plural noun, as in "1 group" or "2 groups".
 func countText(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
@@ -137,7 +137,7 @@ func countText(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// parkedText is empty if no group is parked.
+// parkedText formats the number of parked groups and their messages. It returns "" if no group is parked.
 func parkedText(q *admin.Queue) string {
 	if q.ParkedGroups == 0 {
 		return ""

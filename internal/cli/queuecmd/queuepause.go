@@ -14,13 +14,13 @@ type queuePause struct {
 	For *time.Duration `env:"-" placeholder:"DURATION" help:"Resume automatically after this time, such as 10m (default: stay paused until queue resume)."`
 }
 
-// Help is shown by kong below the summary.
+// Help returns the text that kong shows below the command's summary.
 func (*queuePause) Help() string {
 	return "Receives return no messages, and long polls wait. Sends, deletes and visibility timeouts continue, " +
 		"and messages still expire at the end of the retention period. The command replaces an earlier pause."
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *queuePause) Validate() error {
 	if c.For != nil && (*c.For < time.Second || *c.For%time.Second != 0) {
 		return errors.New("--for: expected whole seconds, at least 1s")
@@ -50,7 +50,7 @@ func (c *queueResume) Run(out *cmdutil.Console) error {
 	return c.WriteResult(out, state, "resumed queue "+c.Name)
 }
 
-// pauseText says how long a queue is paused. It is empty if the queue is not paused.
+// pauseText describes when a queue's pause ends. It returns "" if the queue is not paused.
 func pauseText(state admin.PauseState) string {
 	switch {
 	case !state.Paused:

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// maxShownBody is how many characters of a body a table shows.
+// maxShownBody is the maximum number of characters of a message body shown in a table.
 const maxShownBody = 200
 
 type queuePeek struct {
@@ -21,7 +21,7 @@ type queuePeek struct {
 	After string `placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *queuePeek) Validate() error {
 	if c.Limit < 1 || c.Limit > 1000 {
 		return fmt.Errorf("--limit %d: expected 1 to 1000", c.Limit)

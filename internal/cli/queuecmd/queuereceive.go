@@ -36,14 +36,14 @@ type ReceivedMessage struct {
 	ReceiptHandle    string                   `json:"receipt_handle"`
 }
 
-// Help is shown by kong below the summary.
+// Help returns the text that kong shows below the command's summary.
 func (*queueReceive) Help() string {
 	return "Without --delete, a message stays in the queue and becomes visible again after the visibility timeout. " +
 		"Each receive counts toward maxReceiveCount; use queue peek to view messages without that effect. " +
 		"The command exits with 1 if no message is available. With --json, it prints one object per message."
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *queueReceive) Validate() error {
 	switch {
 	case c.Limit < 1 || c.Limit > sqs.MaxReceivedMessages:
@@ -79,8 +79,8 @@ func (c *queueReceive) Run(out *cmdutil.Console) error {
 	return nil
 }
 
-// emptyCause names the control that holds messages back. It is empty if there is none, or if the
-// caller may not read the queue's state.
+// emptyCause explains an empty receive if the queue is paused or has parked groups. It returns "" otherwise, or if the
+// user is not allowed to read the queue's state.
 func (c *queueReceive) emptyCause(out *cmdutil.Console) string {
 	var q admin.Queue
 	switch err := (&queueLook{oneQueue: c.oneQueue}).look(out, "", url.Values{}, &q); {
@@ -93,7 +93,7 @@ func (c *queueReceive) emptyCause(out *cmdutil.Console) string {
 	return ""
 }
 
-// consume prints a message, and deletes it only after the write has succeeded.
+// consume prints a message. With --delete it then deletes the message, but only if printing succeeded.
 func (c *queueReceive) consume(out *cmdutil.Console, clients *awsclient.Clients, m *types.Message) error {
 	if err := c.WriteResult(out, newReceivedMessage(m), *m.Body); err != nil {
 		return fmt.Errorf("message %s was not deleted: %w", *m.MessageId, err)

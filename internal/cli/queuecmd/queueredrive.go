@@ -18,7 +18,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// taskPoll is how often a move task is looked at; each look is a log entry.
+// taskPoll is the interval for polling the status of a move task. Each poll costs a Raft log entry.
 const taskPoll = 200 * time.Millisecond
 
 type queueRedrive struct {
@@ -31,8 +31,8 @@ type queueRedrive struct {
 	Cancel       bool    `help:"Cancel the running redrive. Messages that were already moved are not moved back."`
 }
 
-// Validate is called by kong when all flags have their values. A zero is
-// refused, since the node takes one for "as fast as it can" and for "all".
+// Validate checks the flags. Kong calls it after parsing. A zero --rate or --limit is rejected, because the node would
+// interpret it as unlimited.
 func (c *queueRedrive) Validate() error {
 	switch _, ok := admin.ParseMessageID(c.MessageID); {
 	case c.Cancel && (c.To != "" || c.Rate != nil || c.Limit != nil || c.StopOnReturn != nil || c.MessageID != ""):
@@ -55,7 +55,7 @@ func (c *queueRedrive) Validate() error {
 	return nil
 }
 
-// Run answers yes when the task has come to its end and has skipped nothing.
+// Run starts a redrive and waits for it. It succeeds only if the move task completes without skipping messages.
 func (c *queueRedrive) Run(out *cmdutil.Console) error {
 	queue, err := c.url(out, adminclient.StaleFlag{})
 	if err != nil {
@@ -103,7 +103,7 @@ func (c *queueRedrive) Run(out *cmdutil.Console) error {
 	return c.writeTask(out, queue, task)
 }
 
-// explainRejection replaces the errors that users get for a queue that holds a subscription's dead letters.
+// explainRejection rewords the errors typical of a subscription's dead-letter queue, and suggests topic redrive.
 func (c *queueRedrive) explainRejection(out *cmdutil.Console, queue string, err error) error {
 	switch err.Error() {
 	case words.SQS(sqs.Invalid(sqs.ReasonNotADeadLetterQueue)):
@@ -114,7 +114,7 @@ func (c *queueRedrive) explainRejection(out *cmdutil.Console, queue string, err 
 	return fmt.Errorf("queue %s: %w", c.Name, err)
 }
 
-// cancel ends the running move task, and answers yes when it has ended.
+// cancel cancels the running move task and waits until it has stopped.
 func (c *queueRedrive) cancel(out *cmdutil.Console, queue string) error {
 	target := queue + "/redrive"
 	var task admin.MoveTask
@@ -140,7 +140,7 @@ func (c *queueRedrive) writeMessage(w io.Writer, moved *admin.Redriven) error {
 	return err
 }
 
-// follow looks at the task until it has ended.
+// follow polls the move task until it ends, and prints progress to stderr.
 func (c *queueRedrive) follow(out *cmdutil.Console, target, id string) (*admin.MoveTask, error) {
 	told := time.Now()
 	for {
@@ -189,7 +189,7 @@ func (c *queueRedrive) writeTask(out *cmdutil.Console, queue string, task *admin
 	return fmt.Errorf("the redrive was %s", task.Status)
 }
 
-// moveTaskText says how far a task has come.
+// moveTaskText formats the progress of a move task.
 func moveTaskText(task *admin.MoveTask) string {
 	text := fmt.Sprintf("%d of %d moved", task.Moved, task.ToMove)
 	if task.Skipped > 0 {
@@ -204,7 +204,7 @@ func moveTaskText(task *admin.MoveTask) string {
 	return text
 }
 
-// failureText says in a sentence what ListMessageMoveTasks has a code for.
+// failureText turns a FailureReason code of ListMessageMoveTasks into an explanation for the user.
 func failureText(code string) string {
 	switch sqs.Code(code) {
 	case sqs.CouldNotDetermineMessageSource:

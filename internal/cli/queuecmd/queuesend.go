@@ -20,7 +20,7 @@ type queueSend struct {
 	Delay *time.Duration `env:"-" placeholder:"DURATION" help:"Delay delivery by up to 15m (default: the queue's DelaySeconds)."`
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *queueSend) Validate() error { return checkSeconds("--delay", c.Delay, sqs.MaxDelay) }
 
 func (c *queueSend) Run(out *cmdutil.Console) error {
@@ -63,7 +63,7 @@ func withSeconds(parameter string, d *time.Duration) func(*awssqs.Options) {
 	}
 }
 
-// extraParameter inserts a member into the JSON object of an unsigned request.
+// extraParameter is an HTTP client that inserts an extra field into the JSON body of a request that is not yet signed.
 type extraParameter struct {
 	next   awssqs.HTTPClient
 	member string

@@ -18,7 +18,7 @@ import (
 
 type queueTail struct{ queueLook }
 
-// Run prints until it is told to stop. A stream that ends by itself is a no.
+// Run prints events until it is interrupted. It returns an error if the node ends the stream.
 func (c *queueTail) Run(out *cmdutil.Console) error {
 	target, err := c.url(out, c.StaleFlag)
 	if err != nil {
@@ -40,7 +40,7 @@ func (c *queueTail) Run(out *cmdutil.Console) error {
 	return stopped(out.Ctx, c.print(out, response.Body))
 }
 
-// stopped is nil once the command was told to stop.
+// stopped returns err, or nil if the command was interrupted, which is the normal way to end it.
 func stopped(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return nil

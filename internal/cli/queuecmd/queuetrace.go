@@ -25,7 +25,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// traceTimeout is how long a node may read its log, which is gigabytes at most.
+// traceTimeout is how long a node may take to scan its Raft log, which can be gigabytes in size.
 const traceTimeout = 10 * time.Minute
 
 type queueTrace struct {
@@ -37,7 +37,7 @@ type queueTrace struct {
 	MessageID string `arg:"" name:"message-id" help:"MessageId returned by SendMessage, Publish or ReceiveMessage."`
 }
 
-// Run answers yes when the message was found, in the log or in the state.
+// Run prints the trace, and succeeds only if the message was found in the Raft log or in the current state.
 func (c *queueTrace) Run(out *cmdutil.Console) error {
 	id, ok := admin.ParseMessageID(c.MessageID)
 	if !ok {
@@ -70,14 +70,14 @@ func (c *queueTrace) trace(ctx context.Context, id sqs.MessageID) (trace admin.T
 	return trace, err
 }
 
-// traceDir traces a message in the folder of a stopped node. It builds the
-// state as a start would, to look into it.
+// traceDir traces a message in the data directory of a stopped node. It rebuilds the state as a restart would, to find
+// the message's current location.
 func traceDir(ctx context.Context, services *raftfsm.Registry, dir string, key *encryption.Key, id sqs.MessageID) (admin.Trace, error) {
 	if err := wal.CheckDataDir(dir); err != nil {
 		return admin.Trace{}, err
 	}
 	if _, err := os.Stat(filepath.Join(dir, wal.StableFile)); err != nil {
-		return admin.Trace{}, fmt.Errorf("open data directory: %w", err) // OpenStable would make one
+		return admin.Trace{}, fmt.Errorf("open data directory: %w", err) // checked first, because opening the stable store would create the file
 	}
 	lock, err := wal.LockStable(filepath.Join(dir, wal.StableFile))
 	if errors.Is(err, wal.ErrLocked) {
@@ -90,7 +90,7 @@ func traceDir(ctx context.Context, services *raftfsm.Registry, dir string, key *
 	return trace, errors.Join(err, lock.Close())
 }
 
-// traceLocked traces in a folder of which the caller has the lock.
+// traceLocked does the work of traceDir. The caller must hold the data directory's lock.
 func traceLocked(ctx context.Context, services *raftfsm.Registry, dir string, key *encryption.Key, id sqs.MessageID) (trace admin.Trace, err error) {
 	segments, err := wal.OpenSegments(filepath.Join(dir, wal.SegmentDir), wal.SegmentOptions{Key: key})
 	if err != nil {
@@ -121,7 +121,7 @@ func traceLocked(ctx context.Context, services *raftfsm.Registry, dir string, ke
 		View: now.View,
 		Replay: func(first uint64) (*raftfsm.Machine, error) {
 			shadow := services.NewShadow()
-			if first <= 1 { // the log has all there ever was
+			if first <= 1 { // the log is complete from the first entry, so no snapshot is needed
 				return shadow, nil
 			}
 			return shadow, datacmd.Restore(shadow, snapshots, first)
@@ -162,7 +162,7 @@ func numberText(n uint64) string {
 	return fmt.Sprint(n)
 }
 
-// stepText is what there is to say of a step beside its columns.
+// stepText formats the details of a trace step that have no column of their own.
 func stepText(step *admin.Step) string {
 	var parts []string
 	if step.GroupID != "" {
@@ -221,7 +221,7 @@ func messagePlaceText(m *admin.Message) string {
 	return fmt.Sprintf("%s in %s (seq %d), receive count %d", m.State, m.Queue, m.Sequence, m.ReceiveCount)
 }
 
-// sightText says what the trace could not see.
+// sightText describes which log entries the trace searched, and in which of them it could find only sends.
 func sightText(trace *admin.Trace) string {
 	switch {
 	case trace.ExactIndex > trace.LastIndex:

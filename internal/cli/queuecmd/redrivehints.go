@@ -15,13 +15,13 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// The functions in this file add lines to the result of a redrive. A line is left out if the caller
-// may not read what it needs. Their queue arguments are admin port URLs.
+// The functions in this file add hints to the output of a redrive. A hint is omitted if the user lacks permission to
+// read the data for it. Parameters named queue hold the queue's admin port URL.
 
-// maxRedriveHints limits the commands that one error lists.
+// maxRedriveHints is the maximum number of commands suggested in one error message.
 const maxRedriveHints = 10
 
-// topicRedriveHint lists the commands that redrive the subscriptions whose dead letters go to the queue.
+// topicRedriveHint suggests a topic redrive command for each subscription that uses queue as its dead-letter queue.
 func topicRedriveHint(out *cmdutil.Console, address, queue string) string {
 	var found admin.QueueTopics
 	_ = adminclient.Call(out.Ctx, http.MethodGet, queue+"/topics", nil, adminclient.ReadTimeout, &found)
@@ -42,8 +42,8 @@ func topicURL(address, account, name string) string {
 	return adminclient.URL(address) + "/topics/" + url.PathEscape(account) + "/" + url.PathEscape(name)
 }
 
-// remainingAfterTask is remainingText once the node has applied the end of a task. The leader reports
-// the task, but the counts come from the queried node, which may lag behind.
+// remainingAfterTask waits until the queried node has applied the end of task, then returns remainingText. The task
+// status comes from the leader, but message counts come from the queried node, which may lag behind.
 func remainingAfterTask(out *cmdutil.Console, queue string, task *admin.MoveTask) string {
 	for deadline := time.Now().Add(adminclient.ReadTimeout); time.Now().Before(deadline); time.Sleep(taskPoll) {
 		var tasks []admin.MoveTask
@@ -57,7 +57,7 @@ func remainingAfterTask(out *cmdutil.Console, queue string, task *admin.MoveTask
 	return ""
 }
 
-// remainingForSubscription is remainingText for a subscription's dead-letter queue.
+// remainingForSubscription returns remainingText for a subscription's dead-letter queue.
 func remainingForSubscription(out *cmdutil.Console, address, subscription string) string {
 	arn, _ := arns.Parse(subscription)
 	topic, _, _ := strings.Cut(arn.Resource, ":")
@@ -70,7 +70,7 @@ func remainingForSubscription(out *cmdutil.Console, address, subscription string
 	return ""
 }
 
-// remainingText says how many messages a queue still holds, if any.
+// remainingText returns a line with the number of messages left in a queue, or "" if it is empty.
 func remainingText(out *cmdutil.Console, queue string) string {
 	var q admin.Queue
 	_ = adminclient.Call(out.Ctx, http.MethodGet, queue, nil, adminclient.ReadTimeout, &q)

@@ -63,7 +63,7 @@ func (c *topicList) Run(out *cmdutil.Console) error {
 	return cmdutil.Flush(table)
 }
 
-// oneTopic is what commands about a topic have in common.
+// oneTopic is embedded in the commands that inspect one topic.
 type oneTopic struct {
 	adminclient.OneNode
 	cmdutil.JSONFlag
@@ -72,7 +72,7 @@ type oneTopic struct {
 	Name    string `arg:"" complete:"topics" help:"Name or ARN of the topic."`
 }
 
-// url is that of the topic on the admin port.
+// url returns the topic's URL on the admin port.
 func (c *oneTopic) url(out *cmdutil.Console) (string, error) {
 	account, name := c.Account, c.Name
 	if arn, ok := arns.Parse(c.Name); ok && arn.Service == "sns" {
@@ -102,7 +102,7 @@ func (c *topicSubscriptions) Run(out *cmdutil.Console) error {
 	return writeSubscriptions(out.Stdout, all)
 }
 
-// readSubscriptions reads all subscriptions of the topic with that admin port URL.
+// readSubscriptions fetches all pages of a topic's subscriptions. topic is the topic's admin port URL.
 func readSubscriptions(out *cmdutil.Console, topic string, stale adminclient.StaleFlag) ([]admin.Subscription, error) {
 	all := []admin.Subscription{}
 	for after, more := "", true; more; more = after != "" {
@@ -116,7 +116,7 @@ func readSubscriptions(out *cmdutil.Console, topic string, stale adminclient.Sta
 	return all, nil
 }
 
-// writeSubscriptions writes a table, and below it what there is to say about single ones.
+// writeSubscriptions writes a table of subscriptions, followed by details of those that need attention.
 func writeSubscriptions(w io.Writer, all []admin.Subscription) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(table, "protocol\tendpoint\tstate\tsubscription")

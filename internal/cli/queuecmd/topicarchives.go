@@ -54,7 +54,7 @@ func writeReplays(table io.Writer, topics []admin.Topic) {
 	}
 }
 
-// ReplayPoint shows a time as a ReplayPolicy takes it; 0 is none.
+// ReplayPoint formats Unix milliseconds in the timestamp format of a ReplayPolicy. It returns "-" for 0.
 func ReplayPoint(ms int64) string {
 	if ms == 0 {
 		return "-"

@@ -33,7 +33,7 @@ type arnResult struct {
 	ARN string `json:"arn"`
 }
 
-// topicARN accepts a topic's name or ARN. The result is in the cluster's partition, as a policy requires.
+// topicARN converts a topic name or ARN to an ARN in the cluster's partition, which is the form that policies require.
 func topicARN(clients *awsclient.Clients, topic string) string {
 	if strings.HasPrefix(topic, "arn:") {
 		return clients.Scope.Partition.Normalize(topic)
@@ -41,7 +41,7 @@ func topicARN(clients *awsclient.Clients, topic string) string {
 	return clients.TopicARN(topic)
 }
 
-// topicError names the topic that an SNS request failed for.
+// topicError wraps the error of an SNS request with the name of the topic.
 func topicError(name string, err error) error {
 	return fmt.Errorf("topic %s: %w", name, awsclient.Cause(err))
 }
@@ -73,7 +73,7 @@ type topicSet struct {
 	subscriptionChange
 }
 
-// Help is shown by kong below the summary.
+// Help returns the text that kong shows below the command's summary.
 func (*topicSet) Help() string {
 	return "SNS sets one attribute per request. The attributes are set in the order given, and the command stops at the first error."
 }

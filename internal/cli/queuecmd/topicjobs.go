@@ -27,7 +27,7 @@ type topicJobs struct {
 	Name  string `arg:"" optional:"" complete:"topics" help:"Topic name, topic ARN, subscription ARN or target ID (default: all)."`
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *topicJobs) Validate() error {
 	switch arn, _ := arns.Parse(c.Name); {
 	case strings.Contains(c.Name, ":") && arn.Service != "sns":
@@ -40,7 +40,7 @@ func (c *topicJobs) Validate() error {
 	return nil
 }
 
-// arn takes a bare name for that of a topic in the cluster's own account.
+// arn returns the ARN to filter by. A bare name refers to a topic in the cluster's default account.
 func (c *topicJobs) arn(out *cmdutil.Console) (string, error) {
 	if c.Name == "" || strings.Contains(c.Name, ":") {
 		return c.Name, nil
@@ -71,7 +71,7 @@ func (c *topicJobs) Run(out *cmdutil.Console) error {
 	return writeJobs(out.Stdout, &all)
 }
 
-// writeJobs writes a table for each subscription.
+// writeJobs writes one table of pending deliveries per subscription.
 func writeJobs(w io.Writer, page *admin.JobPage) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for i, j := range page.Jobs {

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// deliveryArgs is embedded in the commands that change how a subscription is delivered.
+// deliveryArgs is embedded in the commands that manage a subscription's deliveries.
 type deliveryArgs struct {
 	adminclient.OneNode
 	cmdutil.JSONFlag
@@ -108,7 +108,7 @@ type topicResume struct {
 	Subscription string `arg:"" optional:"" help:"ARN of the subscription, or the target ID of a rule or schedule."`
 }
 
-// resumeAllTimeout allows for a commit for each of very many subscriptions.
+// resumeAllTimeout is long because each subscription needs its own Raft commit, and there may be very many.
 const resumeAllTimeout = 10 * time.Minute
 
 func (c *topicResume) Run(out *cmdutil.Console) error {

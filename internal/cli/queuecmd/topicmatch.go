@@ -48,7 +48,7 @@ func (c *topicMatch) Run(out *cmdutil.Console) error {
 	return writeMatches(out.Stdout, &all)
 }
 
-// publication is the body of the request.
+// publication returns the JSON request body that describes the message to test.
 func (c *topicMatch) publication(out *cmdutil.Console) ([]byte, error) {
 	attributes, err := admin.ParseAttributes(c.Attribute)
 	if err != nil {

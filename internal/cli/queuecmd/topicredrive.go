@@ -24,8 +24,8 @@ type topicRedrive struct {
 	Cancel bool   `help:"Cancel the running redrive. Messages that were already moved are not moved back."`
 }
 
-// Validate is called by kong when all flags have their values. A zero is refused,
-// since the node takes one for "no limit".
+// Validate checks the flags. Kong calls it after parsing. A zero --rate is rejected, because the node would interpret
+// it as unlimited.
 func (c *topicRedrive) Validate() error {
 	switch {
 	case c.Cancel && c.Former != "":
@@ -40,8 +40,8 @@ func (c *topicRedrive) Validate() error {
 	return nil
 }
 
-// Run answers yes when the redrive has gone through the queue. What it has moved are
-// jobs then, which may not be delivered yet.
+// Run succeeds once the redrive has scanned the whole dead-letter queue. The moved messages have become pending
+// deliveries by then, but may not have been delivered yet.
 func (c *topicRedrive) Run(out *cmdutil.Console) error {
 	target, err := c.subscriptionURL(c.Subscription)
 	if err != nil {
@@ -83,8 +83,8 @@ func (c *topicRedrive) startOrCancel(out *cmdutil.Console, target string, respon
 	return adminclient.Call(out.Ctx, http.MethodPost, target, bytes.NewReader(body), adminclient.QueueTimeout, response)
 }
 
-// followRedrive looks at a redrive until it has ended. It passes over the answers of
-// nodes that have not applied the entry at index yet.
+// followRedrive polls a redrive until it ends. It ignores responses from nodes that have not yet applied the log entry
+// at index, which started or cancelled the redrive.
 func followRedrive(out *cmdutil.Console, target string, index uint64) (*admin.RedriveProgress, error) {
 	told := time.Now()
 	for {
@@ -105,7 +105,7 @@ func followRedrive(out *cmdutil.Console, target string, index uint64) (*admin.Re
 	}
 }
 
-// ProgressText describes how far a redrive has come.
+// ProgressText formats the progress of a subscription redrive.
 func ProgressText(p *admin.RedriveProgress) string {
 	switch {
 	case p.Cancelled:
@@ -123,7 +123,7 @@ func isTargetID(subscription string) bool {
 	return trouble.SubjectOfTopic(arns.Key{Account: arn.Account, Name: topic}).Type != trouble.TopicSubject
 }
 
-// skippedText has a line for each reason why messages stayed in the dead-letter queue.
+// skippedText returns one line for each reason why messages stayed in the dead-letter queue.
 func skippedText(p *admin.RedriveProgress, ofTarget bool) (text string) {
 	skipped := "in flight, or in an SNS envelope although the subscription uses raw message delivery"
 	foreign := "not from this subscription; use --former ARN for a deleted subscription, or holdfast queue redrive for a queue"

@@ -19,7 +19,7 @@ type subscriptionChange struct {
 	DeadLetterQueue string        `env:"-" placeholder:"NAME" help:"Keep the subscription's failed deliveries in this existing queue (sets RedrivePolicy)."`
 }
 
-// Validate is called by kong when all flags have their values.
+// Validate checks the flags. Kong calls it after parsing.
 func (c *subscriptionChange) Validate() error {
 	if c.DeadLetterQueue != "" && c.Attributes.has(redriveAttribute) {
 		return errors.New("RedrivePolicy cannot be combined with --dead-letter-queue")
@@ -51,11 +51,11 @@ func (c *topicSubscribe) Run(out *cmdutil.Console) error {
 		return err
 	}
 	topic, endpoint := topicARN(clients, c.Topic), c.Endpoint
-	// A misspelled topic must not end up in a queue policy. Subscribe reports all other errors.
+	// Check that the topic exists, to keep a misspelled name out of the queue policy. Subscribe reports other errors.
 	if _, err := clients.SNS.GetTopicAttributes(out.Ctx, &awssns.GetTopicAttributesInput{TopicArn: &topic}); isNotFound(err) {
 		return topicError(c.Topic, err)
 	}
-	// Policies come first, so that no message is rejected while the subscription exists without them.
+	// Update the queue policies before subscribing, so that no delivery is denied in between.
 	if c.Queue != "" {
 		endpoint = clients.QueueARN(c.Queue)
 		if err := prepareQueue(out, clients, c.Queue, topic); err != nil {

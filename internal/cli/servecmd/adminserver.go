@@ -18,7 +18,8 @@ func (b *broker) newAdminServer(f *serveFlags, port *admin.Port) *http.Server {
 	return &server.Server
 }
 
-// MaxAdminConnections leaves most of the file descriptors that the API port cannot use to the log and the peers.
+// MaxAdminConnections returns the admin port's connection limit. It is low so that most of the file descriptors not
+// given to the API port remain for the Raft log and peer connections.
 func MaxAdminConnections() int { return min(256, maxConnections()/8) }
 
 // serveAdmin serves the admin port until it is closed.

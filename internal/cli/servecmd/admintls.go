@@ -15,7 +15,7 @@ import (
 type adminTLS struct {
 	certificate *servercert.Certificate
 	files       *fileWatch
-	names       []string // under which clients may know this node, best first
+	names       []string // host names that clients may use for this node, in order of preference
 }
 
 func (f *serveFlags) loadAdminTLS() (t adminTLS, err error) {
@@ -40,7 +40,7 @@ func (t adminTLS) scheme() string {
 	return "http"
 }
 
-// url is the URL of the port at address. With TLS, it prefers a host that clients can verify.
+// url returns the URL of the admin port at address. With TLS, it prefers a host name that the certificate covers.
 func (t adminTLS) url(address net.Addr) string {
 	direct := portURL(t.scheme(), address)
 	u, err := url.Parse(direct)
@@ -53,20 +53,20 @@ func (t adminTLS) url(address net.Addr) string {
 	return u.String()
 }
 
-// advertised is the address of the port as other members learn it. Plain HTTP has no scheme, which
-// is the form that older members understand.
+// advertised returns the admin address that is announced to other members. For plain HTTP it has no scheme, which is
+// the form that older members understand.
 func (t adminTLS) advertised(address net.Addr) string {
 	if !t.enabled() {
 		return address.String()
 	}
 	if at, ok := address.(*net.TCPAddr); ok && at.IP.IsUnspecified() {
-		return "https://" + address.String() // members fill in the host of the peer address
+		return "https://" + address.String() // other members replace the wildcard host with that of this node's peer address
 	}
 	return t.url(address)
 }
 
-// listener adds TLS to inner. It must be the outermost listener: http.Server then runs each
-// handshake under its own deadlines, and the limits of inner count handshakes too.
+// listener wraps inner with TLS. The result must be the outermost listener, so that http.Server applies its deadlines
+// to each handshake and the connection limits of inner also cover handshakes.
 func (t adminTLS) listener(inner net.Listener) net.Listener {
 	if !t.enabled() {
 		return inner
@@ -74,8 +74,8 @@ func (t adminTLS) listener(inner net.Listener) net.Listener {
 	return t.certificate.Listener(tlsOnlyListener{inner})
 }
 
-// tlsOnlyListener responds to plain HTTP with an error in the admin port's format. net/http has a
-// response of its own, but not for DELETE and PATCH, and often loses it to a connection reset.
+// tlsOnlyListener responds to plain HTTP requests with an error in the admin port's JSON format. The built-in response
+// of net/http does not cover DELETE and PATCH, and is often lost to a connection reset.
 type tlsOnlyListener struct{ net.Listener }
 
 // Accept implements net.Listener.

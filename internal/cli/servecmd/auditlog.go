@@ -11,21 +11,21 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// auditFlags are those of serve that make an audit log.
+// auditFlags holds the serve flags that configure the audit log.
 type auditFlags struct {
 	AuditLog  string           `type:"path" placeholder:"FILE|-" help:"Write an audit log of requests to this file as JSON lines; - means stdout."`
 	AuditData bool             `help:"Also audit successful sends, receives, deletes, publishes, and PutEvents and PutMetricData requests."`
 	AuditSize cmdutil.ByteSize `default:"100MiB" placeholder:"SIZE" help:"Rotate the audit log at this size; 0 disables rotation (default: ${default})."`
 	AuditKeep int              `default:"9" placeholder:"N" help:"Number of rotated audit log files to keep (default: ${default})."`
 
-	auditStdout io.Writer // what - stands for
+	auditStdout io.Writer // destination for --audit-log=-
 }
 
 const (
-	// minAuditSize catches a size whose unit was forgotten, with which hardly an event would stay.
+	// minAuditSize catches an --audit-size without a unit, which would rotate away almost every event.
 	minAuditSize = 4 << 10
 
-	// auditStopTimeout is how long a stop waits for the last events to be written.
+	// auditStopTimeout is how long shutdown waits for the last audit events to be written.
 	auditStopTimeout = 500 * time.Millisecond
 )
 
@@ -41,7 +41,7 @@ func (f *auditFlags) checkAudit() error {
 	return nil
 }
 
-// startAudit starts the audit log, if there is to be one.
+// startAudit starts the audit log if --audit-log is set.
 func (b *broker) startAudit(f *auditFlags) error {
 	if f.AuditLog == "" {
 		return nil
@@ -53,7 +53,7 @@ func (b *broker) startAudit(f *auditFlags) error {
 			return fmt.Errorf("--audit-log must be a writable file, or - for stdout: %w", err)
 		}
 		out = file
-		b.terminal = false // SIGHUP may come from who has rotated the file
+		b.terminal = false // log rotation tools may send SIGHUP, which must not stop the node
 	}
 	b.audit = audit.New(out, audit.Config{Data: f.AuditData, Logger: b.log})
 	return nil

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/cluster/backup"
 )
 
-// backupFlags are those of serve that make a schedule of backups.
+// backupFlags holds the serve flags that configure scheduled backups.
 type backupFlags struct {
 	BackupEvery time.Duration `default:"0s" placeholder:"DURATION" help:"Interval between scheduled backups, such as 1h (default: no scheduled backups)."`
 	BackupDir   string        `type:"path" placeholder:"DIR" help:"Directory for scheduled backups, preferably on another disk."`
@@ -28,11 +28,11 @@ func (f *backupFlags) checkBackups() error {
 	return nil
 }
 
-// backupStopTimeout is how long a stop waits for a backup to remove its unfinished file.
-// Its folder may be on a mount that hangs.
+// backupStopTimeout is how long shutdown waits for a running backup to remove its partial file. The wait is bounded
+// because the backup directory may be on a hung mount.
 const backupStopTimeout = 500 * time.Millisecond
 
-// startBackups starts the schedule, and returns what tells its status; nil if there is none.
+// startBackups starts scheduled backups and returns a function that reports their status, or nil if they are disabled.
 func (b *broker) startBackups(f *serveFlags) func() backup.Status {
 	if f.BackupEvery == 0 {
 		return nil

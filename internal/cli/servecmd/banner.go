@@ -11,14 +11,14 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// announce says where the node listens, whatever the level of the log: on stdout for
-// --json, and otherwise on stderr in the log's form.
+// announce prints the node's listen addresses regardless of the log level: to stdout with --json, and otherwise to
+// stderr in the log's format.
 func (c *ServeCommand) announce(out *cmdutil.Console, b *broker) error {
 	where := map[string]string{"node": c.Node, "api": b.apiURL(), "admin": b.adminURL(), "data": c.Data}
 	if b.peerPort != nil {
 		where["peer"] = b.peerPort.Addr().String()
 	}
-	if c.Ephemeral { // it is new, so its flags are its settings
+	if c.Ephemeral { // an ephemeral node is always new, so no stored setting overrides --region
 		where["region"] = c.Region
 	}
 	if c.JSON {
@@ -36,13 +36,13 @@ func (c *ServeCommand) announce(out *cmdutil.Console, b *broker) error {
 	return nil
 }
 
-// banner tells a person where the node listens and what to type next.
+// banner returns the startup text that shows the node's addresses and a first command to try.
 func (c *ServeCommand) banner(b *broker) string {
 	peers := ""
 	if b.peerPort != nil {
 		peers = fmt.Sprintf("peer   %s, cluster %s\n", b.peerPort.Addr(), strings.Join(c.Cluster, ","))
 	}
-	region, access := c.Region, c.seedAccess() // a member that knows no other one yet says what it was told
+	region, access := c.Region, c.seedAccess() // fall back to the flags if the node has not joined a cluster yet
 	if settings := b.node.Settings(); settings.ClusterID != "" {
 		region, access = settings.Region, settings.Access
 	}

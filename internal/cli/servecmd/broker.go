@@ -30,58 +30,54 @@ import (
 )
 
 const (
-	// A stop takes at most stopTimeout, of which answers under way get
-	// responseTimeout.
+	// Shutdown takes at most stopTimeout. Within that time, requests in progress get responseTimeout to finish.
 	stopTimeout     = 4 * time.Second
 	responseTimeout = 2 * time.Second
 
-	// noticeTime is how long a member that stops goes on answering, each time with
-	// Connection: close, so that load balancers notice that it is not ready. Closed
-	// at once, an idle connection may just have been chosen for a request. It is time
-	// in which the process runs: it passes in so many steps, of which a pause takes one.
+	// noticeTime is how long a stopping member keeps responding, always with "Connection: close", so that load
+	// balancers notice that it is not ready. Closing idle connections immediately could fail a request that was just
+	// assigned to one. The wait is split into noticeSteps sleeps, so that a pause of the process uses up only one step.
 	noticeTime  = time.Second
 	noticeSteps = 10
 
-	// lastWordTimeout is how long the log may take over the last line of a
-	// node that ends itself.
+	// lastWordTimeout is how long failStop waits for its final log line to be written before it exits anyway.
 	lastWordTimeout = time.Second
 )
 
-// broker is a node with its two ports.
+// broker is a running node together with its API and admin servers.
 type broker struct {
 	log      *slog.Logger
-	exit     func(code int) // does not return
+	exit     func(code int) // exits the process; does not return
 	https    bool
-	terminal bool // SIGHUP may mean that its terminal was closed
+	terminal bool // whether SIGHUP may mean that the controlling terminal was closed
 	systemd  systemd
 
 	apiPort   net.Listener
 	adminPort net.Listener
-	peerPort  net.Listener // nil if the node is alone
+	peerPort  net.Listener // nil for a standalone node
 	node      *cluster.Node
 	api       *httpapi.Server
 	admin     *http.Server
 	buffers   buffers
-	audit     *audit.Log        // nil if there is none
-	peers     *peer.Credentials // nil: in the clear, or alone
-	apiFiles  *fileWatch        // of certificate and key; nil without https
+	audit     *audit.Log        // nil without --audit-log
+	peers     *peer.Credentials // nil if the node is standalone or peer traffic is unencrypted
+	apiFiles  *fileWatch        // watches the API certificate and key files; nil without HTTPS
 	adminTLS  adminTLS
-	ended     chan error                        // from a port that stopped serving by itself, or from watchAccess
-	failed    atomic.Pointer[cmdutil.ExitError] // why failStop ends the process
-	hangup    chan os.Signal                    // SIGHUP
-	drained   chan struct{}                     // the admin port asks for the stop
+	ended     chan error                        // receives the error of a server that stopped unexpectedly, or of watchAccess
+	failed    atomic.Pointer[cmdutil.ExitError] // the fatal error, set by failStop
+	hangup    chan os.Signal                    // receives SIGHUP
+	drained   chan struct{}                     // receives a shutdown request from the admin port
 	stopped   chan struct{}                     // closed when wait returns
 
 	resources     *declaredResources // nil without --resources
-	stopResources func()             // nil unless the file is applied in the background
+	stopResources func()             // nil unless the resources file is being applied in the background
 
-	stopBackups func() // nil without a schedule
+	stopBackups func() // nil without scheduled backups
 	leftovers   *leftovers
 }
 
-// startBroker looks at the certificate and opens the ports first: what is wrong
-// with them is noticed before the data folder is touched, and early clients wait
-// instead of being refused.
+// startBroker starts a node and its servers. It checks the certificates and opens the ports first, so that problems
+// with them surface before the data directory is touched, and so that early clients wait instead of being refused.
 func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*broker, error) {
 	if f.TLSCert != "" {
 		if _, err := tls.LoadX509KeyPair(f.TLSCert, f.TLSKey); err != nil {
@@ -105,7 +101,7 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 		terminal: cmdutil.TiedToTerminal(), drained: make(chan struct{}, 1), stopped: make(chan struct{}),
 		systemd: findSystemd(logger), leftovers: f.leftovers, resources: declared, adminTLS: adminTLS,
 	}
-	signal.Notify(b.hangup, syscall.SIGHUP) // one that comes while the node starts must not end the process
+	signal.Notify(b.hangup, syscall.SIGHUP) // registered early so that a SIGHUP during startup does not kill the process
 	err = b.listen(f)
 	if err == nil {
 		err = b.startAudit(&f.auditFlags)
@@ -128,7 +124,7 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 	return b, nil
 }
 
-// start starts the node and what serves on the ports.
+// start starts the node and creates the API and admin servers.
 func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	config, err := f.clusterConfig(b)
 	if err != nil {
@@ -182,7 +178,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	return nil
 }
 
-// site is what the address rule for endpoints must know of the broker's ports.
+// site describes the broker's own ports, for the check that restricts which addresses delivery endpoints may use.
 func (b *broker) site() (delivery.Site, error) {
 	api, isTCP := b.apiPort.Addr().(*net.TCPAddr)
 	site := delivery.Site{Loopback: isTCP && api.IP.IsLoopback()}
@@ -206,7 +202,7 @@ func (b *broker) apiURL() string {
 	return portURL("http", b.apiPort.Addr())
 }
 
-// apiURLAt is apiURL for somebody who knows this machine as host.
+// apiURLAt returns the API URL for a client that reaches this machine as host.
 func (b *broker) apiURLAt(host string) string {
 	at, ok := b.apiPort.Addr().(*net.TCPAddr)
 	if !ok || !at.IP.IsUnspecified() || host == "" {
@@ -216,7 +212,7 @@ func (b *broker) apiURLAt(host string) string {
 	return scheme + "://" + net.JoinHostPort(host, fmt.Sprint(at.Port))
 }
 
-// peerHost is the name by which the other members know this machine; empty for a node without peers.
+// peerHost returns the host by which other members reach this node, or "" for a standalone node.
 func peerHost(c *cluster.Config) string {
 	for _, m := range c.Members {
 		if host, _, err := net.SplitHostPort(m.Address); err == nil && m.Name == c.NodeName {
@@ -228,7 +224,7 @@ func peerHost(c *cluster.Config) string {
 
 func (b *broker) adminURL() string { return b.adminTLS.url(b.adminPort.Addr()) }
 
-// consoleURLAt is the address of the console for somebody who reaches this machine as host.
+// consoleURLAt returns the web console's URL for a client that reaches this machine as host.
 func (b *broker) consoleURLAt(host string) string {
 	if public := admin.ConsoleURL(b.node.Settings()); public != "" {
 		return public
@@ -239,9 +235,8 @@ func (b *broker) consoleURLAt(host string) string {
 	return b.adminURL() + "/console/"
 }
 
-// wait returns when ctx is done and the broker has stopped, or when a port
-// fails. On SIGHUP it rereads the certificates; a node that has none, and is tied to a
-// terminal, stops.
+// wait blocks until ctx is done, a drain is requested or a server fails, and then stops the broker. SIGHUP reloads the
+// certificates, except that it stops a node that has no certificates and is tied to a terminal.
 func (b *broker) wait(ctx context.Context) error {
 	defer close(b.stopped)
 	defer signal.Stop(b.hangup)
@@ -268,30 +263,30 @@ func (b *broker) wait(ctx context.Context) error {
 	}
 }
 
-// askToStop makes wait stop the broker, and returns a channel that is closed when it has.
+// askToStop makes wait stop the broker, and returns a channel that is closed once the broker has stopped.
 func (b *broker) askToStop() <-chan struct{} {
 	select {
 	case b.drained <- struct{}{}:
-	default: // it has been asked
+	default: // a stop has already been requested
 	}
 	return b.stopped
 }
 
-// end stops the broker, and returns why it has ended. A node that ends itself has the
-// last word on that, and time to say it.
+// end stops the broker and returns reason. If failStop has been called, its error takes precedence, and end first gives
+// it time to log the error and exit.
 func (b *broker) end(reason error) error {
 	if b.failed.Load() == nil {
 		b.stop()
 	}
 	if failed := b.failed.Load(); failed != nil {
-		time.Sleep(2 * lastWordTimeout) // failStop is faster
+		time.Sleep(2 * lastWordTimeout) // failStop normally exits the process before this sleep ends
 		return failed
 	}
 	return reason
 }
 
-// stop answers what was begun and closes the node, or gives up on either when
-// its time is over: all that was acknowledged is on disk already.
+// stop finishes the requests in progress and closes the node. It abandons either step on timeout, which is safe because
+// every acknowledged write is already on disk.
 func (b *broker) stop() {
 	b.log.Info("stopping")
 	b.systemd.stopping()
@@ -333,8 +328,8 @@ func (b *broker) stop() {
 	}
 }
 
-// breakConnections ends API and admin port and every connection to them, at once.
-// The peer port is the node's: it hands over the leadership through it.
+// breakConnections immediately closes the API and admin ports and all their connections. It leaves the peer port open,
+// because the node needs that port to transfer leadership.
 func (b *broker) breakConnections() {
 	_ = closePorts(b.apiPort, b.adminPort)
 	if b.api != nil {
@@ -345,13 +340,12 @@ func (b *broker) breakConnections() {
 	}
 }
 
-// failStop ends the process. Clients see their connections break first: the
-// kernel would keep them open for as long as a thread hangs in fsync. It is
-// called by whoever finds the reason, on any goroutine, and does not return.
+// failStop exits the process after a fatal error. It closes client connections first, because the kernel would keep
+// them open for as long as a thread hangs in fsync. It may be called from any goroutine, and does not return.
 func (b *broker) failStop(code int, reason error) {
-	b.failed.Store(&cmdutil.ExitError{Code: code, Err: reason}) // before the ports end, which wait sees
+	b.failed.Store(&cmdutil.ExitError{Code: code, Err: reason}) // set before closing the ports, which wakes up wait
 	b.breakConnections()
-	time.AfterFunc(lastWordTimeout, func() { b.exit(code) }) // whoever reads the log may hang as well
+	time.AfterFunc(lastWordTimeout, func() { b.exit(code) }) // exit even if writing the log line blocks
 	b.log.Error("node is exiting after a fatal error", "exit_code", code, "err", reason)
 	b.leftovers.remove(b.log)
 	b.exit(code)

@@ -11,17 +11,17 @@ import (
 )
 
 const (
-	// expiryNotice is how long before its end a certificate is warned of, and
-	// expiryShare the part of its validity, for those that do not live long.
+	// Expiry warnings start expiryNotice before a certificate expires or, for a short-lived certificate, in the last
+	// 1/expiryShare of its validity period.
 	expiryNotice = 30 * cmdutil.Day
 	expiryShare  = 3
 
-	// How often the log repeats itself.
+	// Intervals at which the log messages about expiring and expired certificates are repeated.
 	repeatExpiring = cmdutil.Day
 	repeatExpired  = time.Hour
 )
 
-// At is how the certificate stands at a time.
+// At returns the certificate's expiry status at the time now.
 func (c NamedCertificate) At(now time.Time) admin.Certificate {
 	shown := admin.Certificate{Name: c.Name, NotAfter: c.NotAfter, State: admin.CertificateValid}
 	notice := min(expiryNotice, c.NotAfter.Sub(c.NotBefore)/expiryShare)
@@ -53,7 +53,7 @@ func tellExpiry(certificates []NamedCertificate, now time.Time, log *slog.Logger
 	}
 }
 
-// reminders keep the log from saying the same of a certificate at every look.
+// reminders rate-limits the expiry log messages. It is keyed by certificate name.
 type reminders map[string]reminder
 
 type reminder struct {
@@ -61,7 +61,7 @@ type reminder struct {
 	next time.Time
 }
 
-// due returns the certificates of which there is news, or nothing was said for long.
+// due returns the certificates to log about: those whose status has changed or whose repeat interval has elapsed.
 func (r reminders) due(certificates []NamedCertificate, now time.Time) (due []NamedCertificate) {
 	for _, c := range certificates {
 		shown := c.At(now)
@@ -78,7 +78,7 @@ func (r reminders) due(certificates []NamedCertificate, now time.Time) (due []Na
 	return due
 }
 
-// ExpiryText describes a certificate that has expired or soon will. It is empty for any other.
+// ExpiryText describes a certificate that has expired or soon will. It returns "" for any other certificate.
 func ExpiryText(c admin.Certificate) string {
 	end := c.NotAfter.Format(time.RFC3339)
 	switch {

@@ -7,16 +7,16 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// certificatesEvery is how often a node looks at its certificates and their files.
+// certificatesEvery is the interval at which a node checks its certificates for expiry and their files for changes.
 const certificatesEvery = time.Second
 
-// NamedCertificate is one that connections to this node depend on.
+// NamedCertificate is a TLS certificate that this node uses, labelled with its role.
 type NamedCertificate struct {
 	Name string // peer, peer-ca, api or admin
 	*x509.Certificate
 }
 
-// certificates are those in force.
+// certificates returns the certificates currently in use.
 func (b *broker) certificates() (list []NamedCertificate) {
 	if b.peers != nil {
 		own, ca := b.peers.Certificates()
@@ -31,7 +31,7 @@ func (b *broker) certificates() (list []NamedCertificate) {
 	return list
 }
 
-// shownCertificates is certificates, for the admin port.
+// shownCertificates returns the expiry status of the certificates in use, for the admin port.
 func (b *broker) shownCertificates() (list []admin.Certificate) {
 	for _, c := range b.certificates() {
 		list = append(list, c.At(time.Now()))
@@ -39,8 +39,7 @@ func (b *broker) shownCertificates() (list []admin.Certificate) {
 	return list
 }
 
-// reread reads the certificates again, for connections to come. What cannot be used
-// changes nothing.
+// reread reloads the certificates for new connections. If a file is unusable, the previous certificate stays in use.
 func (b *broker) reread() {
 	if len(b.certificates()) == 0 {
 		b.log.Info("SIGHUP received, but there are no certificates to reload")
@@ -71,8 +70,8 @@ func (b *broker) logReload(c NamedCertificate, err error) {
 	b.log.Info("certificate reloaded", "certificate", c.Name, "not_after", c.NotAfter)
 }
 
-// watchCertificates takes up files that were replaced, and tells of expiry. The peer
-// credentials look at their files whenever they are asked.
+// watchCertificates reloads API and admin certificates whose files have changed, and logs expiry warnings. The peer
+// credentials check their own files on each use.
 func (b *broker) watchCertificates(told reminders, now time.Time) {
 	if b.apiFiles != nil && b.apiFiles.changed() {
 		if err := b.api.ReloadCertificate(); err != nil {

@@ -13,11 +13,11 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// configFlag names the config file.
+// configFlag is the type of --config, the path of the config file.
 type configFlag string
 
-// BeforeResolve is kong's hook for loading the file. If the environment names it,
-// that happens for every command, so that status finds the admin port there.
+// BeforeResolve is the kong hook that loads the config file. If the path comes from the environment, the file is loaded
+// for every command, so that commands such as status can read the admin address from it.
 func (configFlag) BeforeResolve(ctx *kong.Context, trace *kong.Path, file *ConfigFile) error {
 	file.path = fmt.Sprint(ctx.FlagValue(trace.Flag))
 	if file.path == "" {
@@ -37,22 +37,21 @@ func (configFlag) BeforeResolve(ctx *kong.Context, trace *kong.Path, file *Confi
 	return nil
 }
 
-// ConfigFile resolves flags from a file. The zero value stands for no file.
+// ConfigFile supplies flag values from a config file. The zero value means that there is no file.
 type ConfigFile struct {
 	path    string
 	entries []configEntry
-	ignored []string // the places of what follows the first document
+	ignored []string // locations of ignored content after the first YAML document
 }
 
-// configEntry is a key of the file, which is the name of a flag.
+// configEntry is one key and value of the config file. The key is a flag name.
 type configEntry struct {
 	key, text string
 	line      int
-	used      bool // neither the command line nor the environment beats it
+	used      bool // the value is in effect: neither the command line nor the environment overrides it
 }
 
-// checkKeys refuses a key that is no flag of serve: it is a mistake, not
-// something to pass over.
+// checkKeys returns an error for a key that is not a flag of serve, so that a typo is not silently ignored.
 func (f *ConfigFile) checkKeys(app *kong.Application) error {
 	known := func(key string) bool { return key != "config" && ServeFlag(app, key) != nil }
 	for _, entry := range f.entries {
@@ -68,7 +67,7 @@ func (f *ConfigFile) checkKeys(app *kong.Application) error {
 	return nil
 }
 
-// ServeFlag finds a flag of serve by its name; nil if there is none.
+// ServeFlag returns the flag of holdfast serve with the given name, or nil if there is none.
 func ServeFlag(app *kong.Application, name string) *kong.Flag {
 	for _, command := range app.Children {
 		for _, flag := range command.Flags {
@@ -80,8 +79,8 @@ func ServeFlag(app *kong.Application, name string) *kong.Flag {
 	return nil
 }
 
-// resolve gives a flag its value. kong asks only for flags that are not on the
-// command line, but would let a file override the environment.
+// resolve returns a flag's value from the config file. Kong calls it only for flags that are not on the command line,
+// but would let the file override the environment, so resolve checks the environment itself.
 func (f *ConfigFile) resolve(ctx *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	for _, name := range flag.Envs {
 		if _, set := os.LookupEnv(name); set && !isSetForClients(ctx.Model, flag) {
@@ -97,11 +96,11 @@ func (f *ConfigFile) resolve(ctx *kong.Context, _ *kong.Path, flag *kong.Flag) (
 	return nil, nil
 }
 
-// flagMention is how errors name a flag. Those of kong tell it in no other way.
+// flagMention extracts a flag name from an error message, because kong's errors expose the flag in no other way.
 var flagMention = regexp.MustCompile(`(?:--|setting )([a-z][a-z0-9-]*)`)
 
-// Locate adds a place in the file to an error about a flag whose value is from there, or the
-// variable that has emptied it.
+// Locate annotates an error about a flag with the origin of its value: the line in the config file, or the environment
+// variable that set it to an empty value.
 func (f *ConfigFile) Locate(err error) error {
 	for _, mention := range flagMention.FindAllStringSubmatch(err.Error(), -1) {
 		variable := cmdutil.EnvPrefix + "_" + strings.ToUpper(strings.ReplaceAll(mention[1], "-", "_"))
@@ -117,7 +116,7 @@ func (f *ConfigFile) Locate(err error) error {
 	return err
 }
 
-// tellDoubts warns of configuration that is accepted, but may not do what was meant.
+// tellDoubts logs warnings about configuration that is valid but probably not what the user intended.
 func (f *serveFlags) tellDoubts(parsed *kong.Context, log *slog.Logger) {
 	tellUnknown(parsed.Model, log)
 	if f.file.path != "" && len(f.file.entries) == 0 {

@@ -14,11 +14,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// parseConfig reads YAML, of which JSON is a part. Values keep the text that they
-// have in the file, so that an account of leading zeros stays one. Only the first
-// document counts; ignored says where there is more.
+// parseConfig parses a config file in YAML or JSON. Values keep their literal text, so that an account ID keeps its
+// leading zeros. Only the first YAML document is used; ignored lists the locations of any further content.
 func parseConfig(data []byte) (entries []configEntry, ignored []string, err error) {
-	if json.Valid(data) { // which may escape a slash, as the YAML library does not allow
+	if json.Valid(data) { // JSON allows the escape \/, which the YAML library rejects
 		data = []byte(strings.NewReplacer(`\\`, `\\`, `\/`, `/`).Replace(string(data)))
 	}
 	decoder := yaml.NewDecoder(bytes.NewReader(data))
@@ -35,7 +34,7 @@ func parseConfig(data []byte) (entries []configEntry, ignored []string, err erro
 	return entries, remainingPlaces(data, decoder), nil
 }
 
-// remainingPlaces names the keys of the documents that are left, up to their first mistake.
+// remainingPlaces lists the lines and keys of the decoder's remaining YAML documents, up to the first error.
 func remainingPlaces(data []byte, decoder *yaml.Decoder) (places []string) {
 	for {
 		var document yaml.Node
@@ -67,7 +66,7 @@ func documentEntries(document *yaml.Node) ([]configEntry, error) {
 		}
 		return nil, err
 	}
-	keyLines := map[string]int{} // without the keys that << merges in
+	keyLines := map[string]int{} // line of each key, except for keys added by the YAML merge key <<
 	for pair := range slices.Chunk(root.Content, 2) {
 		keyLines[pair[0].Value] = pair[0].Line
 	}

@@ -1,2 +1,2 @@
-// Package servecmd is holdfast serve: its flags and configuration files, and the wiring of a node.
+// Package servecmd implements holdfast serve: its flags and configuration files, and the wiring of a node.
 package servecmd

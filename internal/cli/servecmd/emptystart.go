@@ -8,9 +8,9 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// checkEmptyStart refuses a data folder without data if some are expected. Otherwise a node
-// that is alone tells of it, whatever the level of the log: it would serve as if all were well
-// on a disk that is not mounted. A member waits for the others instead.
+// checkEmptyStart rejects an empty data directory if --expect-data is set. Without that flag, a standalone node logs a
+// notice regardless of the log level, because it would serve normally even if its disk was not mounted. A cluster
+// member needs no notice, because it waits for the other members.
 func (f *serveFlags) checkEmptyStart(out *cmdutil.Console) error {
 	if f.PrintConfig || f.Ephemeral || !store.IsEmpty(f.Data) {
 		return nil

@@ -14,9 +14,8 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// tellUnknown warns of each variable in the environment that looks like the twin of a
-// flag, of whatever command, and is none: it was probably misspelt. Its value may be a
-// secret.
+// tellUnknown warns about each HOLDFAST_ environment variable that matches no flag of any command, because it is
+// probably misspelled. The value is not logged, because it may be a secret.
 func tellUnknown(app *kong.Application, log *slog.Logger) {
 	known := map[string]bool{adminclient.TokenVariable: true, adminclient.TokenFileVariable: true}
 	for _, command := range app.Leaves(false) {
@@ -36,19 +35,19 @@ func tellUnknown(app *kong.Application, log *slog.Logger) {
 	}
 }
 
-// serviceLink matches the NAME=VALUE that Kubernetes gives every pod for a Service,
-// here for one called holdfast or holdfast-something.
+// serviceLink matches the NAME=VALUE variables that Kubernetes injects into every pod for a Service. They have our
+// prefix if the Service is named holdfast or holdfast-something.
 var serviceLink = regexp.MustCompile(
 	`^\w+_(SERVICE_(HOST|PORT(_\w+)?)=|PORT_\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?=|PORT=(tcp|udp|sctp)://)`)
 
-// isSetForClients reports whether flag is --admin of serve, and its twin has a form
-// that is meant for the other commands: a URL or a list.
+// isSetForClients reports whether flag is the --admin flag of serve and HOLDFAST_ADMIN holds a URL or a list. Those
+// forms are meant for the client commands and are not listen addresses.
 func isSetForClients(app *kong.Application, flag *kong.Flag) bool {
 	return flag == ServeFlag(app, "admin") && strings.ContainsAny(os.Getenv(cmdutil.AdminVariable), "/,")
 }
 
-// ResolveAdmin lets serve start where cmdutil.AdminVariable is set for clients. It listens
-// where they will ask if that is one port on loopback; any other may be another node's.
+// ResolveAdmin picks the admin address of serve when HOLDFAST_ADMIN is set for client commands. It uses the variable if
+// that names a single loopback port. Any other address may belong to another node, so the default applies instead.
 func ResolveAdmin(ctx *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	if !isSetForClients(ctx.Model, flag) {
 		return nil, nil
