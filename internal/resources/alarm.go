@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// alarm is a CloudWatch metric alarm. Its attributes are unused, because they depend on the cluster's ARNs.
+// alarm is a CloudWatch metric alarm. resource.attributes is unused, because the values depend on the cluster's ARNs.
 type alarm struct {
 	resource
 	name     string

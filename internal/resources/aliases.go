@@ -2,7 +2,7 @@ package resources
 
 import "go.yaml.in/yaml/v3"
 
-// Limits on what aliases add to a file, which they could otherwise expand without end.
+// Limits on the expansion of YAML aliases, which could otherwise grow a file without bound.
 const (
 	maxExpansionBytes = 64 << 20
 	maxExpansionDepth = 128

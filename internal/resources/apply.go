@@ -45,7 +45,7 @@ type applier struct {
 	buses    map[string]*outcome
 	groups   map[string]*outcome
 
-	subscribed map[string]func() (map[endpoint]string, error) // by topic name
+	subscribed map[string]func() (map[endpoint]string, error) // lists a topic's existing subscriptions; keyed by topic name
 }
 
 // Apply creates and updates the resources of a file. A resource that the cluster rejects is listed in the
@@ -53,7 +53,7 @@ type applier struct {
 // ends the run with an error, and the report covers what was done until then.
 func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options Options) (Report, error) {
 	a := newApplier(ctx, clients, file, options)
-	// A RedrivePolicy needs its target, and queues may refer to each other in a cycle, so it has its own stage.
+	// Redrive policies get their own stage: the dead-letter queue must exist first, and references may form a cycle.
 	redriven := slices.DeleteFunc(slices.Clone(file.queues), func(q *queue) bool { return !q.hasRedrivePolicy() })
 	var err error
 	for _, run := range []stage{
@@ -61,14 +61,14 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 		newStage(a, "redrive policies", redriven, a.applyRedrivePolicy),
 		newStage(a, "topics", file.topics, a.applyTopic),
 		newStage(a, "subscriptions", file.subscriptions, a.applySubscription),
-		// Late, so that no message is consumed before its queue has its RedrivePolicy.
+		// Mappings come after redrive policies, so that no message is consumed before its queue has one.
 		newStage(a, "event source mappings", file.mappings, a.applyMapping),
-		// After the subscriptions, which receive the first notification.
+		// Alarms come after subscriptions, which must exist to receive the first notification.
 		newStage(a, "alarms", file.alarms, a.applyAlarm),
 		newStage(a, "buses", file.buses, a.applyBus),
 		newStage(a, "rules", file.rules, a.applyRule),
 		newStage(a, "schedule groups", file.groups, a.applyGroup),
-		// Last, because a schedule can fire at once.
+		// Schedules come last, because a schedule can fire immediately.
 		newStage(a, "schedules", file.schedules, a.applySchedule),
 	} {
 		if err = run(ctx); err != nil {
@@ -215,7 +215,7 @@ func runStep(ctx context.Context, o *outcome, step func() error) error {
 	return err
 }
 
-// rejectionError is a rejection that does not come from the API.
+// rejectionError rejects one resource for a reason that this package found, rather than the API.
 type rejectionError string
 
 func (e rejectionError) Error() string { return string(e) }
@@ -233,7 +233,7 @@ func isThrottled(err error) bool {
 	return slices.Contains([]string{"RequestThrottled", "Throttled", "Throttling", "ThrottlingException", "TooManyRequestsException"}, errorCode(err))
 }
 
-// errorCode is empty for an error that is not from the API.
+// errorCode returns the API error code of err, or "" if err is not from the API.
 func errorCode(err error) string {
 	if api, ok := errors.AsType[smithy.APIError](err); ok {
 		return api.ErrorCode()
@@ -246,7 +246,7 @@ func is[E error](err error) bool {
 	return ok
 }
 
-// write records differences once the change that removes them has been made. A dry run only records them.
+// write calls change if there are differences, and then records them in o. A dry run only records them.
 func (a *applier) write(o *outcome, found []Difference, change func() error) error {
 	if len(found) == 0 {
 		return nil
@@ -260,7 +260,8 @@ func (a *applier) write(o *outcome, found []Difference, change func() error) err
 	return nil
 }
 
-// requireApplied rejects a resource that depends on a rejected one. The outcome is nil if an earlier run has applied it.
+// requireApplied returns a rejection if the dependency with outcome o was rejected. o is nil if an earlier run applied
+// the dependency.
 func requireApplied(o *outcome, kind, name string) error {
 	if o != nil && o.rejection != "" {
 		return rejectionError(fmt.Sprintf("skipped because %s %s was rejected", kind, name))

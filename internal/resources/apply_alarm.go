@@ -13,8 +13,8 @@ type existingAlarm struct {
 	AlarmArn string
 }
 
-// applyAlarm replaces an alarm's whole configuration, as PutMetricAlarm does. The exception is an omitted
-// ActionsEnabled, so that a restart does not undo DisableAlarmActions.
+// applyAlarm replaces an alarm's whole configuration, as PutMetricAlarm does. If the file omits ActionsEnabled, the
+// current value is kept, so that reapplying the file at a restart does not undo DisableAlarmActions.
 func (a *applier) applyAlarm(ctx context.Context, al *alarm, o *outcome) error {
 	for _, action := range al.settings.actions() {
 		if err := requireApplied(a.topics[action], "topic", action); err != nil {

@@ -18,7 +18,7 @@ func (a *applier) applyBus(ctx context.Context, b *bus, o *outcome) error {
 	return reconcile(a, o, read, create, func(have *existingBus) error {
 		found := differences(memberTexts(have), memberTexts(b.settings))
 		err := a.write(o, found, func() error {
-			// UpdateEventBus keeps every omitted member except for the key.
+			// UpdateEventBus keeps omitted members except KmsKeyIdentifier, so send the current key.
 			request := map[string]any{"Name": b.name, "Description": b.settings.Description, "KmsKeyIdentifier": have.KmsKeyIdentifier}
 			return a.EventBridge(ctx, "UpdateEventBus", request, nil)
 		})
@@ -50,8 +50,8 @@ func (a *applier) applyRule(ctx context.Context, r *rule, o *outcome) error {
 	return err
 }
 
-// applyRuleSettings replaces a rule's whole configuration, as PutRule does. The exception is an omitted
-// State, so that a restart does not undo DisableRule.
+// applyRuleSettings replaces a rule's whole configuration, as PutRule does. If the file omits State, the current value
+// is kept, so that reapplying the file at a restart does not undo DisableRule.
 func (a *applier) applyRuleSettings(ctx context.Context, r *rule, o *outcome) error {
 	request := r.request()
 	put := func() error { return a.EventBridge(ctx, "PutRule", request, nil) }
@@ -68,15 +68,15 @@ func (a *applier) applyRuleSettings(ctx context.Context, r *rule, o *outcome) er
 	})
 }
 
-// targetsPrefix begins the name of a difference in a target, which continues with ID.MEMBER.
+// targetsPrefix starts the Difference.Name of a target's member: targets.ID.MEMBER.
 const targetsPrefix = "targets."
 
-// applyTargets writes all targets that differ in one request, because a rate fires as soon as its rule has a target.
+// applyTargets writes all changed targets in one request, because a rate rule fires as soon as it has a target.
 func (a *applier) applyTargets(ctx context.Context, r *rule, o *outcome) error {
 	if a.DryRun && o.created {
 		return nil
 	}
-	var listed struct{ Targets []targetEntry } // one page has them all
+	var listed struct{ Targets []targetEntry } // all targets fit in one page
 	if err := a.EventBridge(ctx, "ListTargetsByRule", map[string]any{"EventBusName": r.bus, "Rule": r.name}, &listed); err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (a *applier) applyTargets(ctx context.Context, r *rule, o *outcome) error {
 		changes := []Difference{{Name: "Arn", To: want.Arn}}
 		if i := slices.IndexFunc(listed.Targets, func(e targetEntry) bool { return e.ID == t.id }); i >= 0 {
 			changes = allDifferences(memberTexts(listed.Targets[i]), memberTexts(want))
-		} else if id := r.undeclaredTarget(listed.Targets, want.Arn); id != "" { // as after the file has changed an ID
+		} else if id := r.undeclaredTarget(listed.Targets, want.Arn); id != "" { // for example, the target's ID was changed in the file
 			o.warning = "target " + id + ", which the file does not declare, has the same destination as " + t.id +
 				"; remove it with RemoveTargets, or each event arrives twice"
 		}

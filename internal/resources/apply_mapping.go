@@ -17,12 +17,12 @@ import (
 const (
 	mappingsPath = "/2015-03-31/event-source-mappings"
 
-	// A mapping that somebody else is changing is read transitionAttempts times, transitionPause apart.
+	// While another client is changing a mapping, it is read up to transitionAttempts times, transitionPause apart.
 	transitionAttempts = 50
 	transitionPause    = 200 * time.Millisecond
 )
 
-// raceCodes are the errors of a write after somebody else has created, changed or deleted the mapping.
+// raceCodes are the error codes of a write after another client has created, changed or deleted the mapping.
 var raceCodes = []string{"ResourceConflictException", "ResourceInUseException", "ResourceNotFoundException"}
 
 // existingMapping is a mapping as the API describes it.
@@ -37,7 +37,7 @@ func (m *existingMapping) isEnabled() bool {
 	return m.State != lambda.Disabled && m.State != lambda.Disabling && m.State != lambda.Deleting
 }
 
-// transitionError says that a mapping is in a state in which it cannot be compared or changed.
+// transitionError reports that a mapping is in a transitional state, in which it cannot be compared or changed.
 type transitionError lambda.Status
 
 func (e transitionError) Error() string {
@@ -92,7 +92,7 @@ func (a *applier) reconcileMapping(ctx context.Context, m *sourceMapping, o *out
 	})
 }
 
-// listMappings returns the first page.
+// listMappings returns the first page of the event source mappings that match query.
 func (a *applier) listMappings(ctx context.Context, query url.Values) ([]existingMapping, error) {
 	var list struct{ EventSourceMappings []existingMapping }
 	err := a.REST(ctx, http.MethodGet, mappingsPath+"?"+query.Encode(), nil, &list)
@@ -111,8 +111,8 @@ func (a *applier) createMapping(ctx context.Context, m *sourceMapping, o *outcom
 	return err
 }
 
-// competitionWarning names the undeclared mappings that take messages from a new one, such as the
-// one that stays behind when the file changes a function. It is empty if there are none.
+// competitionWarning returns a warning that names the undeclared mappings that consume the same queue as m, such as the
+// mapping left behind when the file changes a function. It returns "" if there are none.
 func (m *sourceMapping) competitionWarning(others []existingMapping) string {
 	var functions []string
 	for _, other := range others {

@@ -43,7 +43,7 @@ func (a *applier) applyQueue(ctx context.Context, q *queue, o *outcome) error {
 			o.created, o.done = err == nil, err == nil && !q.hasRedrivePolicy()
 			return err
 		}
-		have, err = a.queueAttributes(ctx, q.name) // somebody else has just created it
+		have, err = a.queueAttributes(ctx, q.name) // another client has just created the queue
 	}
 	if err != nil {
 		return err

@@ -29,8 +29,8 @@ func (a *applier) applyGroup(ctx context.Context, g *scheduleGroup, o *outcome) 
 	})
 }
 
-// applySchedule replaces a schedule's whole configuration, as UpdateSchedule does. The exception is an
-// omitted State, so that a restart does not enable a schedule that was disabled through the API.
+// applySchedule replaces a schedule's whole configuration, as UpdateSchedule does. If the file omits State, the current
+// value is kept, so that a restart does not enable a schedule that was disabled through the API.
 func (a *applier) applySchedule(ctx context.Context, s *schedule, o *outcome) error {
 	if err := cmp.Or(requireApplied(a.groups[s.group], "schedule group", s.group), a.requireDestination(s.destination)); err != nil {
 		return err
@@ -44,7 +44,7 @@ func (a *applier) applySchedule(ctx context.Context, s *schedule, o *outcome) er
 		want.State = cmp.Or(want.State, have.State)
 		return allDifferences(have.attributes(), want.attributes())
 	}
-	if s.settings.hasElapsed() { // writing it would fire it, perhaps not for the first time
+	if s.settings.hasElapsed() { // writing a past one-time schedule would fire it, possibly again
 		have, err := read()
 		if err != nil && !isNotFound(err) {
 			return err

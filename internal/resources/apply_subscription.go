@@ -15,10 +15,10 @@ import (
 // pendingARN is what a list shows in place of the ARN of a subscription that is not confirmed.
 const pendingARN = "PendingConfirmation"
 
-// endpoint identifies a subscription of a topic. The API never shows the password in a URL.
+// endpoint identifies a subscription of a topic. The address is masked, because the API hides passwords in URLs.
 type endpoint struct{ protocol, masked string }
 
-// endpointOf ignores the partition of an ARN, as deliveries do.
+// endpointOf returns the key of a subscription. Like deliveries, it ignores the partition of an ARN.
 func (a *applier) endpointOf(protocol, masked string) endpoint {
 	return endpoint{protocol, a.Scope.Partition.Normalize(masked)}
 }
@@ -69,8 +69,8 @@ func (a *applier) updateSubscription(ctx context.Context, arn string, o *outcome
 		delete(want, scope) // the API hides the scope while there is no filter policy
 	}
 	found := differences(have, want)
-	// A nested filter policy is valid only with the scope MessageBody. The list is sorted by name, which
-	// suits a change away from that scope; a change to it must set the scope first.
+	// A nested filter policy is valid only with the scope MessageBody. found is sorted by name, so the policy is set
+	// before the scope. A change to MessageBody needs the opposite order.
 	if want[scope] == "MessageBody" {
 		slices.Reverse(found)
 	}

@@ -22,7 +22,7 @@ func (a *applier) applyTopic(ctx context.Context, t *topic, o *outcome) error {
 			o.created, o.done = createErr == nil, createErr == nil
 			return createErr
 		}
-		if have, err = a.SNS.GetTopicAttributes(ctx, input); is[*types.NotFoundException](err) { // or somebody else has just created it
+		if have, err = a.SNS.GetTopicAttributes(ctx, input); is[*types.NotFoundException](err) { // if the topic exists now, another client has just created it
 			return createErr
 		}
 	}
@@ -45,7 +45,7 @@ func (a *applier) applyTopic(ctx context.Context, t *topic, o *outcome) error {
 	return err
 }
 
-// wireValue is the value that sets an attribute of SNS. Only an empty object removes two of the policies.
+// wireValue returns the value to send for an SNS attribute. Removing ArchivePolicy or RedrivePolicy takes "{}".
 func wireValue(d Difference) string {
 	if name := sns.AttributeName(d.Name); name == sns.ArchivePolicy || name == sns.RedrivePolicy {
 		return cmp.Or(d.To, "{}")
@@ -65,7 +65,7 @@ func (a *applier) createTopic(ctx context.Context, t *topic) error {
 	return err
 }
 
-// withoutEmpty copies attributes for a new resource, which has nothing to remove.
+// withoutEmpty copies attributes without the empty values, which mean removal and do not apply to a new resource.
 func withoutEmpty(attributes map[string]string) map[string]string {
 	set := maps.Clone(attributes)
 	maps.DeleteFunc(set, func(_, value string) bool { return value == "" })

@@ -2,7 +2,7 @@ package resources
 
 import "holdfast.internal/internal/pure/arns"
 
-// bus is an event bus. Like a queue, it keeps what the file omits.
+// bus is a declared event bus. As with a queue, settings that the file omits keep their current values.
 type bus struct {
 	resource
 	name     string

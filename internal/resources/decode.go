@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// decoder is a member of a shape that has its own syntax in the file.
+// decoder is implemented by field types that have their own syntax in the file.
 type decoder interface {
 	decode(p *parser, e entry, what string)
 }
 
-// decode reads a value into a shape of an AWS API, whose fields are named like its members. Unlike the
-// YAML library, it reports each mistake with its line and its place in the file.
+// decode reads a YAML value into a Go value whose fields are named like the members of an AWS API structure. Unlike the
+// YAML library, it reports each mistake with its line and its path in the file.
 func (p *parser) decode(e entry, what string, into reflect.Value) {
 	if value, ok := reflect.TypeAssert[decoder](into.Addr()); ok {
 		value.decode(p, e, what)
@@ -52,8 +52,8 @@ func (p *parser) decode(e entry, what string, into reflect.Value) {
 	}
 }
 
-// decodeMembers reads members into a pointer to a structure. It returns those with one of the further
-// keys, which the caller handles.
+// decodeMembers decodes members into the struct that into points to. It returns the members whose keys are listed in
+// further, for the caller to handle.
 func (p *parser) decodeMembers(members []entry, what string, into any, further ...string) map[string]entry {
 	shape, left := reflect.ValueOf(into).Elem(), map[string]entry{}
 	for _, e := range members {
@@ -79,7 +79,7 @@ func fieldNames(t reflect.Type) (names []string) {
 
 func memberNames[Shape any]() []string { return fieldNames(reflect.TypeFor[Shape]()) }
 
-// document is a string in the API, which the file can also have as nested YAML that stands for JSON.
+// document is a JSON string in the API. The file may give it as a string or as nested YAML.
 type document string
 
 func (d *document) decode(p *parser, e entry, what string) {
@@ -90,7 +90,7 @@ func (d *document) decode(p *parser, e entry, what string) {
 // timestamp is a number of seconds since 1970 in the API, and a date with an optional time in the file.
 type timestamp float64
 
-// timestampLayouts without an offset are in UTC.
+// timestampLayouts lists the accepted time formats. A time without an offset is in UTC.
 var timestampLayouts = []string{time.RFC3339, "2006-01-02 15:04:05Z07:00", "2006-01-02T15:04:05", time.DateTime, time.DateOnly}
 
 func (t *timestamp) decode(p *parser, e entry, what string) {

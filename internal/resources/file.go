@@ -20,7 +20,7 @@ type File struct {
 	schedules     []*schedule
 }
 
-// Len is the number of declared resources.
+// Len returns the number of declared resources.
 func (f *File) Len() int { return len(f.all()) }
 
 func (f *File) all() []*resource {
@@ -38,12 +38,12 @@ func commons[R declared](all []R) []*resource {
 
 // resource is what all kinds of resources have in common.
 type resource struct {
-	label      string            // for people, such as "queue orders"; it contains no password
-	line       int               // of its declaration
-	attributes map[string]string // canonical values by AWS's names; an empty value removes the attribute
+	label      string            // display name, such as "queue orders"; never contains a password
+	line       int               // line of the declaration in the file
+	attributes map[string]string // canonical values by AWS attribute name; an empty value removes the attribute
 }
 
-// newResource is for a resource whose name has not been validated yet.
+// newResource returns a resource whose label has passwords masked, because the name is not validated yet.
 func newResource(label string, declaration entry) resource {
 	return resource{label: maskPasswords(label), line: declaration.line}
 }
@@ -59,8 +59,8 @@ type queue struct {
 // sender is a declared topic that delivers messages or dead letters to a queue.
 type sender struct {
 	topic string
-	// queueARN is set if the subscription refers to the queue by ARN. Only the cluster's
-	// account and region show whether that is the declared queue or another of its name.
+	// queueARN is set if the subscription refers to the queue by ARN. The ARN may name a queue of the same name in
+	// another account or region, which can be checked only against the cluster.
 	queueARN string
 }
 
@@ -81,8 +81,8 @@ type subscription struct {
 	resource
 	topic      string
 	protocol   sns.Protocol
-	queue      string // the name of a declared queue, or else
-	endpoint   string // any other endpoint
+	queue      string // name of a declared queue; empty if endpoint is set
+	endpoint   string // any endpoint other than a declared queue
 	deadLetter *deadLetter
 }
 

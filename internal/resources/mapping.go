@@ -7,8 +7,7 @@ import (
 	"holdfast.internal/internal/services/lambda"
 )
 
-// sourceMapping is an event source mapping, which its queue and function identify.
-// The values of its attributes are JSON.
+// sourceMapping is an event source mapping, identified by its queue and function. Its attribute values are JSON.
 type sourceMapping struct {
 	resource
 	queue, function string
@@ -40,7 +39,7 @@ func (s mappingSettings) attributes() map[string]string {
 // jsonMembers returns the JSON of each member of a structure.
 func jsonMembers(s any) map[string]string {
 	var members map[string]json.RawMessage
-	encoded, _ := json.Marshal(s) // neither can fail for these types
+	encoded, _ := json.Marshal(s) // marshaling and unmarshaling cannot fail for these types
 	_ = json.Unmarshal(encoded, &members)
 	attributes := map[string]string{}
 	for name, value := range members {
@@ -49,7 +48,7 @@ func jsonMembers(s any) map[string]string {
 	return attributes
 }
 
-// config returns the members that the API's validation considers.
+// config converts the settings to the lambda.Config that the API validates.
 func (s mappingSettings) config(function string) lambda.Config {
 	c := lambda.Config{
 		Function: function, BatchSize: s.BatchSize, MaximumConcurrency: s.ScalingConfig.MaximumConcurrency,

@@ -18,7 +18,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Validation needs no cluster, so the ARNs that it builds from names are in a made-up place.
+// Validation runs without a cluster, so it builds ARNs with this placeholder region and account.
 const (
 	anyRegion  = "us-east-1"
 	anyAccount = "000000000000"
@@ -32,7 +32,7 @@ type parser struct {
 	queues        map[string]*queue
 	topics, buses map[string]bool
 	problems      []Problem
-	mappings      map[*yaml.Node][]entry // each is read once, however many aliases refer to it
+	mappings      map[*yaml.Node][]entry // cache, so that a YAML mapping is read once however many aliases refer to it
 }
 
 // Parse validates the root node of a resources file. It returns either the file or its problems, sorted by line.
@@ -58,7 +58,7 @@ func Parse(root *yaml.Node) (*File, []Problem) {
 			buses = p.entries(section.value, "buses", "default: {rules: {}}")
 		case section.key == "scheduleGroups":
 			groups = p.entries(section.value, "scheduleGroups", "default: {schedules: {}}")
-		case !strings.HasPrefix(section.key, "x-"): // a place for anchors, as in Compose
+		case !strings.HasPrefix(section.key, "x-"): // x- keys can hold YAML anchors, as in Docker Compose
 			p.unknownKey(section, "the file", []string{"queues", "topics", "alarms", "buses", "scheduleGroups"})
 		}
 	}
@@ -78,7 +78,7 @@ func Parse(root *yaml.Node) (*File, []Problem) {
 }
 
 func (p *parser) failf(line int, format string, args ...any) {
-	for i, arg := range args { // one by one, so that a match cannot extend into the explanation
+	for i, arg := range args { // mask each argument separately, so that a match cannot extend into the rest of the message
 		if text, ok := arg.(string); ok {
 			args[i] = maskPasswords(text)
 		}
@@ -86,14 +86,14 @@ func (p *parser) failf(line int, format string, args ...any) {
 	p.problems = append(p.problems, Problem{line, fmt.Sprintf(format, args...)})
 }
 
-// password also matches in a URL that is malformed or misplaced, where sns.MaskedEndpoint finds none.
-// Such a password can contain any character, so the match extends to the last @.
+// password matches a password even in a malformed or misplaced URL, which sns.MaskedEndpoint would miss. Such a
+// password can contain any character, so the match extends to the last @.
 var password = regexp.MustCompile(`(?s)(://[^:]*):.*@|:/?[^/\s].*@`)
 
-// maskPasswords makes text from the file fit for logs and findings.
+// maskPasswords hides the passwords in text from the file, so that it is safe for logs and findings.
 func maskPasswords(text string) string { return password.ReplaceAllString(text, "${1}:****@") }
 
-// unknownKey suggests the key that was probably meant, or else lists the valid ones.
+// unknownKey reports an unknown key, and suggests the likely intended key or lists the valid keys.
 func (p *parser) unknownKey(e entry, what string, valid []string) {
 	plain := strings.NewReplacer("_", "", "-", "", " ", "", "\u00a0", "", "\u200b", "").Replace(e.key)
 	hint := "valid keys are " + strings.Join(valid, ", ")
@@ -127,7 +127,7 @@ func (p *parser) linkQueues() {
 	}
 }
 
-// declared returns nil for a queue that the file does not declare.
+// declared returns the declared queue with that name. If there is none, it records a problem and returns nil.
 func (p *parser) declared(name string, line int, what string) *queue {
 	q := p.queues[name]
 	if q == nil {
@@ -142,7 +142,7 @@ func (q *queue) addSender(s sender) {
 	}
 }
 
-// parseDeadLetter reads the deadLetter key of a queue or a subscription, which allows the given keys and needs them all.
+// parseDeadLetter reads the deadLetter key of a queue or subscription, which must have exactly the given keys.
 func (p *parser) parseDeadLetter(e entry, what, example string, keys ...string) *deadLetter {
 	what += ": deadLetter"
 	values, before := map[string]string{}, len(p.problems)
@@ -162,7 +162,7 @@ func (p *parser) parseDeadLetter(e entry, what, example string, keys ...string) 
 	return &deadLetter{queue: values["queue"], line: e.line, maxReceiveCount: values["maxReceiveCount"]}
 }
 
-// policy is the RedrivePolicy that the key stands for.
+// policy returns the RedrivePolicy JSON that is equivalent to the deadLetter key.
 func (d *deadLetter) policy(queueARN string) string {
 	if d.maxReceiveCount == "" {
 		return fmt.Sprintf(`{"deadLetterTargetArn":%q}`, queueARN)
@@ -170,14 +170,14 @@ func (d *deadLetter) policy(queueARN string) string {
 	return fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":%s}`, queueARN, d.maxReceiveCount)
 }
 
-// checkOneRedrivePolicy rejects both spellings together.
+// checkOneRedrivePolicy rejects a resource that has both deadLetter and RedrivePolicy.
 func (p *parser) checkOneRedrivePolicy(r *resource, d *deadLetter) {
 	if _, both := r.attributes["RedrivePolicy"]; both && d != nil {
 		p.failf(d.line, "%s: deadLetter and RedrivePolicy set the same attribute; remove one of them", r.label)
 	}
 }
 
-// parseTags reads a mapping of tags. The check validates one tag.
+// parseTags reads a mapping of tags, and validates each tag with check.
 func (p *parser) parseTags(e entry, what string, limit int, check func(key, value string) error) map[string]string {
 	tags := map[string]string{}
 	for _, tag := range p.entries(e.value, what+": tags", "{team: payments}") {
@@ -193,7 +193,8 @@ func (p *parser) parseTags(e entry, what string, limit int, check func(key, valu
 	return tags
 }
 
-// checkFIFOFlag checks FifoQueue or FifoTopic. The suffix of the name implies it, so the type never has to change.
+// checkFIFOFlag checks that FifoQueue or FifoTopic agrees with the name's .fifo suffix. Because the name determines the
+// type, an existing resource never has to change its type.
 func (p *parser) checkFIFOFlag(e entry, what string, fifo bool) {
 	if text, ok := p.text(e, what); ok && !strings.EqualFold(text, fmt.Sprint(fifo)) {
 		ends := "does not end"
@@ -205,7 +206,8 @@ func (p *parser) checkFIFOFlag(e entry, what string, fifo bool) {
 	}
 }
 
-// isUnderIndented reports a key of a queue or topic that has become a declaration, with a value that no declaration has.
+// isUnderIndented reports whether a declaration is really a resource's key that is indented too little, and records a
+// problem if so. Such an entry has one of the given keys and a value that is not a mapping.
 func (p *parser) isUnderIndented(declaration entry, kind string, keys []string) bool {
 	if !slices.Contains(keys, declaration.key) || declaration.value.Kind == yaml.MappingNode || isNull(declaration.value) {
 		return false
@@ -228,11 +230,11 @@ func explain(err error) string {
 	return err.Error()
 }
 
-// urlWithPassword is stricter than password, which also matches an ARN that an email address follows.
+// urlWithPassword is stricter than the password pattern, which also matches an ARN followed by an email address.
 var urlWithPassword = regexp.MustCompile(`(?s)://[^:/\s]*:.*@`)
 
-// explainValue is explain for an attribute. Its error can quote any fragment of the value, in which
-// a password is no longer recognizable.
+// explainValue is like explain, but hides the details if the value contains a URL with a password. The error could
+// quote a fragment of the value in which the password can no longer be recognized and masked.
 func explainValue(value string, err error) string {
 	if urlWithPassword.MatchString(value) {
 		return "details are not shown, because the value contains a URL with a password"
@@ -240,7 +242,7 @@ func explainValue(value string, err error) string {
 	return explain(err)
 }
 
-// asError keeps a nil pointer from becoming an error that is not nil.
+// asError converts a typed error pointer to error, returning a nil interface for a nil pointer.
 func asError[E interface {
 	comparable
 	error
@@ -252,7 +254,7 @@ func asError[E interface {
 	return e
 }
 
-// quote shows a value from the file, including invisible characters.
+// quote formats a value from the file for a message, escaping invisible characters.
 func quote(text string) string { return fmt.Sprintf("%+.100q", maskPasswords(text)) }
 
 func anyQueueARN(name string) string {

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchapi"
 )
 
-// watchable has the keys that name the declared resource whose metric an alarm watches.
+// watchable maps the alarm keys "queue" and "topic" to the namespace and dimension of that resource's metrics.
 var watchable = map[string]struct{ namespace, dimension string }{
 	"queue": {"AWS/SQS", "QueueName"},
 	"topic": {"AWS/SNS", "TopicName"},
@@ -39,7 +39,7 @@ func (p *parser) parseAlarm(declaration entry) {
 	}
 }
 
-// parseWatched reads the key queue or topic, which stands for a dimension and a default namespace.
+// parseWatched reads an alarm's "queue" or "topic" key, which is shorthand for a dimension and a default namespace.
 func (p *parser) parseWatched(e entry, al *alarm) {
 	s := &al.settings
 	name, ok := p.text(e, al.label)

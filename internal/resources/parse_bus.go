@@ -26,7 +26,7 @@ func (p *parser) parseBus(declaration entry) {
 	b.tags = p.parseRequestTags(own, b.label, events.MaxTags)
 	if len(p.problems) == before {
 		request := b.request()
-		if b.name == events.DefaultBus { // it cannot be created, but has the same members
+		if b.name == events.DefaultBus { // the default bus cannot be created, so validate its members under another name
 			request.Name = "any"
 		}
 		p.checkRequest(&b.resource, members, request, eventsapi.CheckBus)
@@ -73,7 +73,7 @@ func (p *parser) parseRuleTarget(declaration entry, r *rule) {
 	t.destination, members = p.parseTargetMembers(declaration, place.label, &t.settings)
 	if q := p.queues[t.destination.name]; q != nil && t.destination.kind == "queue" {
 		_, hasPolicy := q.attributes[policyAttribute]
-		t.destination.needsRole = !hasPolicy // as a subscription is admitted only to such a queue
+		t.destination.needsRole = !hasPolicy // as with subscriptions, access is granted automatically only if the queue declares no Policy
 	}
 	r.targets = append(r.targets, t)
 	if len(p.problems) == before {

@@ -18,7 +18,7 @@ var mappingKeys = []string{
 	"function", "BatchSize", "Enabled", "FilterCriteria", "FunctionResponseTypes", "MaximumBatchingWindowInSeconds", "ScalingConfig",
 }
 
-// permissiveSettings stay valid with any valid value of one member, so they check a member by itself.
+// permissiveSettings stay valid when any one member is set to a valid value, so members can be checked in isolation.
 var permissiveSettings = mappingSettings{BatchSize: 1, MaximumBatchingWindowInSeconds: 1}
 
 func (p *parser) parseMappings(list entry, q *queue) {
@@ -113,7 +113,7 @@ func (p *parser) parseFilters(criteria entry, what string) (filters []mappingFil
 		return nil
 	}
 	for _, item := range p.items(list, what, "["+example+"]") {
-		var f mappingFilter // the API rejects an empty pattern
+		var f mappingFilter // a missing Pattern stays empty, which the API's validation rejects
 		if pattern, ok := p.onlyKey(resolve(item), what, example, "Pattern"); ok {
 			f.Pattern, _ = p.document(pattern, what)
 		}

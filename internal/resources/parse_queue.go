@@ -104,14 +104,14 @@ func canonicalQueueDocument(name sqs.AttributeName, text string) (string, error)
 }
 
 func canonicalQueuePolicy(text string) (string, error) {
-	if _, err := policy.QueueAttribute(text, anyAccount); errors.As(err, new(*sqs.Error)) { // over a limit, whoever owns the queue
+	if _, err := policy.QueueAttribute(text, anyAccount); errors.As(err, new(*sqs.Error)) { // the policy exceeds a limit, regardless of the queue's owner
 		return "", err
 	}
 	document, err := policy.Parse(text)
 	if err != nil {
 		return "", err
 	}
-	// Some actions can be granted only to the queue's own account, which may be any of those that the policy names.
+	// Some actions can be granted only to the queue's owner. The owner is unknown, so try each account in the policy.
 	owners := []string{anyAccount}
 	for _, statement := range document.Statements {
 		for _, principal := range statement.Principals {

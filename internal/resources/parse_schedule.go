@@ -47,7 +47,7 @@ func (p *parser) parseSchedule(declaration entry, group string) {
 		p.failf(s.line, "%s needs a target, as in target: {queue: reports}", s.label)
 	}
 	if len(p.problems) == before {
-		members = slices.DeleteFunc(members, func(e entry) bool { return e.key == "target" }) // its members have more exact lines
+		members = slices.DeleteFunc(members, func(e entry) bool { return e.key == "target" }) // report errors at the lines of the target's own members
 		request := s.request(anyScope, anyAccount)
 		request.Target.relocate()
 		p.checkRequest(&s.resource, members, request, func(body []byte) error { return schedulerapi.CheckSchedule(s.name, body) })

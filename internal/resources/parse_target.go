@@ -39,7 +39,7 @@ func (p *parser) parseTargetMembers(target entry, what string, settings any) (d 
 	return d, members
 }
 
-// requireDeclared checks a reference to a queue, topic or bus. Only the cluster knows its functions.
+// requireDeclared checks that a referenced queue, topic or bus is declared. Functions cannot be checked offline.
 func (p *parser) requireDeclared(kind, name string, line int, what string) {
 	switch {
 	case kind == "queue":

@@ -89,13 +89,13 @@ func (p *parser) parseTopicAttribute(e entry, t *topic) {
 		p.failf(e.line, "%s: invalid %s: %s", t.label, e.key, explainValue(text, err))
 	}
 	if name == sns.ContentBasedDeduplication && a.Value == "" {
-		a.Value = "false" // as the API shows it
+		a.Value = "false" // the API reports this default as "false"
 	}
 	t.attributes[e.key] = a.Value
 }
 
 func checkTopicPolicy(text string) error {
-	if _, err := policy.Parse(text); err != nil { // says more than the API does
+	if _, err := policy.Parse(text); err != nil { // gives a more detailed error than the API's check
 		return err
 	}
 	return errors.Join(asError(policy.CheckTopic(text)), asError(policy.CheckNewForTopic(text, false)))
@@ -187,7 +187,7 @@ func (s *subscription) endpointIn(queueARN func(name string) string) string {
 // parseSubscriptionAttributes checks the attributes one by one, so that an error has the line of its attribute.
 func (p *parser) parseSubscriptionAttributes(s *subscription, entries []entry) {
 	c := sns.Subscribe{Topic: sns.TopicKey{Name: s.topic}, Protocol: s.protocol, Endpoint: s.endpointIn(anyQueueARN)}
-	var scope []sns.Attribute // decides which filter policies are valid
+	var scope []sns.Attribute // the FilterPolicyScope attribute, which determines the valid filter policies
 	check := func(line int, key string, a sns.Attribute) string {
 		c.Attributes = append(slices.Clip(scope), a)
 		value, invalid := c.CanonicalValue(a.Name)

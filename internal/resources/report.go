@@ -17,7 +17,7 @@ type Report struct {
 	Rejected  []Problem `json:"rejected"`
 	Warnings  []Problem `json:"warnings"`
 
-	// Remaining has the resources that were rejected or not reached. Applying it leaves all others alone.
+	// Remaining has the resources that were rejected or not reached. Pass it to Apply to retry only these.
 	Remaining *File `json:"-"`
 }
 
@@ -32,10 +32,10 @@ type Change struct {
 	Action      string       `json:"action"`
 	Resource    string       `json:"resource"`
 	Line        int          `json:"line"`
-	Differences []Difference `json:"differences,omitempty"` // of an update
+	Differences []Difference `json:"differences,omitempty"` // set only for an update
 }
 
-// Difference is an attribute, or a tag as "tags.KEY". An empty value means that it is not set.
+// Difference is a changed attribute, or a changed tag named "tags.KEY". An empty From or To means not set.
 type Difference struct {
 	Name string `json:"name"`
 	From string `json:"from"`
@@ -53,10 +53,10 @@ func (c Change) String() string {
 	return c.Action + " " + c.Resource + ": " + strings.Join(details, ", ")
 }
 
-// longValues are the names of documents other than policies.
+// longValues names the document attributes, other than policies, whose values Difference.String omits.
 var longValues = []string{"FilterCriteria", "Metrics", "EventPattern", "Input", "InputTransformer"}
 
-// String leaves out the values of documents, which can be kilobytes long.
+// String describes the difference. It omits the values of documents, which can be kilobytes long.
 func (d Difference) String() string {
 	member := d.Name
 	if strings.HasPrefix(member, targetsPrefix) {
@@ -68,7 +68,7 @@ func (d Difference) String() string {
 	return fmt.Sprintf("%s %q -> %q", d.Name, d.From, d.To)
 }
 
-// differences lists the wanted attributes that have another value now, sorted by name.
+// differences returns the attributes in want whose value in have differs, sorted by name.
 func differences(have, want map[string]string) (found []Difference) {
 	for _, name := range slices.Sorted(maps.Keys(want)) {
 		from, to := have[name], want[name]
@@ -92,11 +92,11 @@ func tagDifferences(have, want map[string]string) (found []Difference) {
 type outcome struct {
 	done        bool
 	created     bool
-	differences []Difference // that were written
+	differences []Difference // the differences that were written
 	rejection   string
 	warning     string
 
-	redrivePolicy string // that a queue had when it was read
+	redrivePolicy string // the queue's RedrivePolicy when the queue was read
 }
 
 // add enters a resource into the report, and reports whether it matches the file now.

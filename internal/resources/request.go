@@ -14,19 +14,19 @@ import (
 
 var word = regexp.MustCompile(`\w+`)
 
-// memberOfWord has the other words by which the API's errors refer to a member.
+// memberOfWord maps words in API error messages to the member that they refer to, where the names differ.
 var memberOfWord = map[string]string{"timezone": "ScheduleExpressionTimezone", "InputTemplate": "InputTransformer"}
 
-// checkRequest applies the API's validation. An error gets the line of the first member that it names.
+// checkRequest runs the API's validation. An error is reported at the line of the first member that its text names.
 func (p *parser) checkRequest(r *resource, members []entry, request any, check func(request []byte) error) {
-	encoded, _ := json.Marshal(request) // it has no value that JSON lacks
+	encoded, _ := json.Marshal(request) // requests contain only values that JSON can encode
 	err := check(encoded)
 	if err == nil {
 		return
 	}
 	line, words := r.line, append(word.FindAllString(explain(err), -1), "")
 	for i := range len(words) - 1 {
-		isNamed := func(e entry) bool { // in one word or two, as in "Event pattern"
+		isNamed := func(e entry) bool { // the message may spell a member as two words, as in "Event pattern"
 			return strings.EqualFold(e.key, words[i]) || strings.EqualFold(e.key, words[i]+words[i+1]) || e.key == memberOfWord[words[i]]
 		}
 		if named := slices.IndexFunc(members, isNamed); named >= 0 {
@@ -37,7 +37,7 @@ func (p *parser) checkRequest(r *resource, members []entry, request any, check f
 	p.failf(line, "%s: %s", r.label, explainValue(string(encoded), err))
 }
 
-// parseRequestTags reads the key tags, if it is among the members. checkRequest validates each tag.
+// parseRequestTags reads the "tags" member, if present. The individual tags are validated later, by checkRequest.
 //
 //nolint:unparam // each service has its own limit
 func (p *parser) parseRequestTags(members map[string]entry, what string, limit int) map[string]string {
@@ -48,7 +48,7 @@ func (p *parser) parseRequestTags(members map[string]entry, what string, limit i
 	return p.parseTags(e, what, limit, func(_, _ string) error { return nil })
 }
 
-// existsCodes are the errors of a creation after somebody else has created the resource.
+// existsCodes are the error codes of a create request after another client has created the resource.
 var existsCodes = []string{"ResourceAlreadyExistsException", "ConflictException"}
 
 func isNotFound(err error) bool { return errorCode(err) == "ResourceNotFoundException" }
@@ -89,7 +89,7 @@ func memberTexts(s any) map[string]string {
 	return members
 }
 
-// allDifferences is differences for a request that removes the members it does not have.
+// allDifferences is like differences, but also lists members missing from want, for requests that replace everything.
 func allDifferences(have, want map[string]string) []Difference {
 	wanted := map[string]string{}
 	for name := range have {

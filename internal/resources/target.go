@@ -14,12 +14,12 @@ const defaultRole = "role/holdfast-resources"
 
 // destination is where a rule or a schedule delivers, unless the file gives ARNs.
 type destination struct {
-	kind, name string // a key of arnOf, and its value
+	kind, name string // kind is a key of arnOf, such as "queue"; name is the resource's name
 	deadLetter string // the name of a declared queue
 	needsRole  bool   // RoleArn defaults to defaultRole
 }
 
-// arnOf has the keys that can replace a target's Arn.
+// arnOf maps each key that can replace a target's Arn to the function that builds the ARN from a name.
 var arnOf = map[string]func(arns.Scope, arns.Key) string{
 	"queue":    arns.Scope.Queue,
 	"topic":    arns.Scope.Topic,
@@ -61,7 +61,7 @@ func (s targetSettings) resolve(d destination, scope arns.Scope, account string)
 	return s
 }
 
-// relocate moves the ARNs to the place in which a file is validated. Only the cluster knows its own.
+// relocate gives the ARNs the placeholder region and account, because validation does not know the cluster's.
 func (s *targetSettings) relocate() {
 	for _, arn := range []*string{&s.Arn, &s.DeadLetterConfig.Arn} {
 		if a, ok := arns.Parse(*arn); ok && a.Region != "" && arns.IsAccountID(a.Account) {

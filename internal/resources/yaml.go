@@ -26,8 +26,8 @@ func resolve(node *yaml.Node) *yaml.Node {
 
 func isNull(node *yaml.Node) bool { return node.ShortTag() == "!!null" }
 
-// entries lists a mapping with its merge keys expanded. No value counts as an empty mapping.
-// The example shows what was expected if the node is something else.
+// entries returns the entries of a mapping, with merge keys expanded. A null node counts as an empty mapping. example
+// appears in the error message if the node is not a mapping.
 func (p *parser) entries(node *yaml.Node, what, example string) []entry {
 	if node.Kind != yaml.MappingNode {
 		if !isNull(node) {
@@ -75,7 +75,7 @@ func (p *parser) merge(node *yaml.Node, what, example string) (merged []entry) {
 	return merged
 }
 
-// items lists a sequence. No value counts as an empty one.
+// items returns the items of a sequence. A null value counts as an empty sequence.
 func (p *parser) items(list entry, what, example string) []*yaml.Node {
 	if list.value.Kind != yaml.SequenceNode && !isNull(list.value) {
 		p.failf(list.line, "%s: %s: expected a list such as %s, found %s", what, list.key, example, describe(list.value))
@@ -109,7 +109,7 @@ func (p *parser) text(e entry, what string) (text string, ok bool) {
 	return "", false
 }
 
-// value returns the text of an attribute. A policy is a document.
+// value returns the text of an attribute. A policy attribute may be nested YAML, which is converted to JSON.
 func (p *parser) value(e entry, what string) (text string, ok bool) {
 	if strings.HasSuffix(e.key, "Policy") {
 		return p.document(e, what)
@@ -117,7 +117,7 @@ func (p *parser) value(e entry, what string) (text string, ok bool) {
 	return p.text(e, what)
 }
 
-// document returns JSON, which the file has as nested YAML or as a string.
+// document returns the JSON text of a value that the file gives as nested YAML or as a string.
 func (p *parser) document(e entry, what string) (text string, ok bool) {
 	if e.value.Kind == yaml.ScalarNode {
 		return p.text(e, what)
@@ -151,7 +151,7 @@ func (w *jsonWriter) write(node *yaml.Node) {
 			w.writeString(e.key)
 			w.out.WriteByte(':')
 			if node == w.pattern {
-				w.numbersAsStrings = e.key == "account" // it is a string in every event, so a number would never match
+				w.numbersAsStrings = e.key == "account" // account is a string in every event, so a number would never match
 			}
 			w.write(e.value)
 		}
@@ -186,7 +186,7 @@ func (w *jsonWriter) writeScalar(node *yaml.Node) {
 		w.out.WriteString(strings.ToLower(node.Value))
 	case (tag == "!!int" || tag == "!!float") && !w.numbersAsStrings && json.Valid([]byte(node.Value)):
 		w.out.WriteString(node.Value)
-	case w.template && node.Style == 0 && placeholder.MatchString(node.Value): // unquoted, it stands for a value of any type
+	case w.template && node.Style == 0 && placeholder.MatchString(node.Value): // an unquoted placeholder stands for a value of any type
 		w.out.WriteString(node.Value)
 	default:
 		w.writeString(node.Value)

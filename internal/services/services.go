@@ -71,7 +71,7 @@ func All() List {
 	}
 }
 
-// builtIn adapts a part of package admin, which has the node already.
+// builtIn adapts a service of package admin, which already has the node and does not need it as an argument.
 func builtIn(part adminapi.Service) func(*cluster.Node, adminapi.Port) adminapi.Part {
 	return func(_ *cluster.Node, port adminapi.Port) adminapi.Part { return part(port) }
 }
@@ -91,7 +91,7 @@ func (l List) Registry() *raftfsm.Registry {
 	return registry
 }
 
-// Metrics returns the parts of the metric history.
+// Metrics returns each service's contribution to the metric history.
 func (l List) Metrics() (parts []metricrecorder.Part) {
 	for _, s := range l {
 		parts = append(parts, s.Metrics)

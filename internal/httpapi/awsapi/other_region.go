@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// IsOwnRegion reports whether a region that the request names is the cluster's. It notes any other.
+// IsOwnRegion reports whether region is the cluster's. It records any other region for ExplainRegion.
 func (r *Request) IsOwnRegion(region string) bool {
 	r.noteOtherRegion(region)
 	return region == r.Settings.Region
@@ -34,8 +34,8 @@ func (r *Request) signedRegion() string { return string(r.credential.Scope().Reg
 // NoteSignedRegion remembers the region of the signature for ExplainRegion.
 func (r *Request) NoteSignedRegion() { r.noteOtherRegion(r.signedRegion()) }
 
-// IsLabel reports whether s may name a partition or a region. It bounds them,
-// since an ARN is kept as it was given.
+// IsLabel reports whether s is a valid partition or region name. The length is limited because ARNs are stored as
+// given.
 func IsLabel(s string) bool {
 	return s != "" && len(s) <= 32 && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }

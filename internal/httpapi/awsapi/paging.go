@@ -5,17 +5,16 @@ import (
 	"strings"
 )
 
-// PageToken makes the token for the page after last, of a list of SQS or SNS.
+// PageToken returns the pagination token of an SQS or SNS list for the page that follows the item last.
 func PageToken(scope, last string) string {
 	return base64.StdEncoding.EncodeToString([]byte(tokenHead(scope) + last))
 }
 
-// ReadPageToken reads what the page with the token comes after; false if it is no
-// token of this list.
+// ReadPageToken returns the last item of the previous page. ok is false if the token is not valid for this scope.
 func ReadPageToken(token, scope string) (last string, ok bool) {
 	text, err := base64.StdEncoding.DecodeString(token)
 	if err != nil {
-		text, err = base64.RawURLEncoding.DecodeString(token) // as programs of format 1 write it
+		text, err = base64.RawURLEncoding.DecodeString(token) // the encoding used by releases with format 1
 	}
 	if err != nil {
 		return "", false

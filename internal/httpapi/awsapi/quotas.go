@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// errOverRate is answered as throttling, which SDKs try again after a pause.
+// errOverRate is sent as a throttling error, which SDKs retry after a pause.
 var errOverRate = OverRate.With("")
 
-// checkRate counts a request against the rate of its caller's account, once however often it is
-// decided. Nobody can use up the rate of an account without a key of it.
+// checkRate counts a request against the rate quota of the caller's account, only once even if it is retried
+// internally. With access enforced, only signed requests count, so outsiders cannot use up the quota.
 func (r *Request) checkRate() error {
 	if r.counted || r.Service.RateExempt || r.Enforced() && !r.Caller.Signed {
 		return nil
@@ -41,16 +41,15 @@ func (r *Request) checkRateUnparsed(route Route) error {
 	if account == nil || account.Quotas.Rate == 0 || !s.rates.isEmpty(account.ID, account.Quotas.Rate, s.config.Now()) {
 		return nil
 	}
-	r.Service = service // in the Query protocol, only the body could name another
+	r.Service = service // in the Query protocol, only the body could name a different service
 	r.beginUnparsed(route)
 	if r.authenticate() == nil {
 		return r.checkRate()
 	}
-	return nil // the failure is reported after parsing, as for any request
+	return nil // the authentication failure is reported after parsing, as for any request
 }
 
-// rates has a token bucket for each account with a rate. It holds the requests of one second,
-// plus those of burst.
+// rates has a token bucket for each key. A bucket holds the tokens that accrue in one second plus burst.
 type rates struct {
 	burst time.Duration
 
@@ -79,7 +78,7 @@ func (b *rates) isEmpty(account string, perSecond int, now time.Time) bool {
 	return b.fullAt[account].Sub(now)+time.Second/time.Duration(perSecond) > time.Second+b.burst
 }
 
-// ObserveQuota reports that a quota of an account is why the request fails.
+// ObserveQuota reports to Config.OverQuota that the request failed because of an account's quota.
 func (r *Request) ObserveQuota(account, quota string) {
 	if observe := r.Config.OverQuota; observe != nil {
 		observe(account, quota)

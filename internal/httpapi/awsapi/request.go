@@ -20,8 +20,8 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// Request is one call of an action. It is pooled, so nothing may refer to it or to the memory of
-// HTTP once the action has returned. A service does not change its fields.
+// Request is one call of an API action. Requests are pooled, so nothing may refer to a Request or to the buffers of its
+// HTTP field after the action has returned. Services must not change its fields.
 type Request struct {
 	Config *Config
 	State  State
@@ -29,37 +29,37 @@ type Request struct {
 	HTTP     *fasthttp.RequestCtx
 	Settings raftfsm.Settings
 	Service  *Service
-	Action   *Action // has no Name until it is known
+	Action   *Action // unknownAction until the action is identified
 	Format   Format
 	Caller   Caller
 	In       wire.Input // nil if the request was not parsed
 	Out      Output
 
 	server *Server
-	call   *call // nil unless it came through Server.Call
+	call   *call // nil unless the request came through Server.Call
 	id     [36]byte
 	began  time.Time
-	index  uint64 // of the log entry that decided the answer; 0 for none
+	index  uint64 // index of the log entry that determined the response; 0 if none
 
-	credential sigv4.Credential // as the request claims it; nil if it has none
+	credential sigv4.Credential // as claimed by the request, unverified; nil if absent
 	verifier   verifier
 
-	otherRegion string // that an ARN or the signature names; empty if none
+	otherRegion string // a region other than the cluster's, from an ARN or the signature; empty if none
 
 	decision decision
-	guard    raftfsm.Guarded // has the premises of the decision
-	waited   time.Duration   // for messages, in earlier attempts
+	guard    raftfsm.Guarded // holds the preconditions of the authorization decision
+	waited   time.Duration   // time that earlier attempts spent waiting for messages
 
-	counted bool // against the rate of its account
+	counted bool // already counted against the account's rate quota
 	trail   trail
 
 	records arena
 
-	large    bool          // its body or parsed form needs a lease
-	parsed   *budget.Lease // nil if it needs none
-	response *budget.Lease // likewise; it outlives the request
+	large    bool          // the body or its parsed form is large enough to need a memory lease
+	parsed   *budget.Lease // memory lease for the parsed request; nil if not needed
+	response *budget.Lease // memory lease for the response, which outlives the request; nil if not needed
 
-	bulk         bool   // it is parsed by parseBulk
+	bulk         bool   // the body is parsed by parseBulk
 	decompressed []byte // nil unless the body is compressed
 
 	document  awsjson.Document
@@ -70,16 +70,16 @@ type Request struct {
 	cbor      awscbor.Writer
 }
 
-// unknownAction is the Action of a request until it is known.
+// unknownAction is the placeholder for Request.Action until the action is identified.
 var unknownAction = new(Action)
 
-// Context ends when the server gives up on its requests.
+// Context returns a context that is canceled when the server aborts all its requests.
 func (r *Request) Context() context.Context { return r.server.context }
 
 // Buffer returns an empty slice with capacity for n bytes, for a body that is given to Do.
 func (r *Request) Buffer(n int) []byte { return r.records.take(n) }
 
-// Names of headers, as the HTTP server spells those of requests.
+// Header names, in the HTTP server's canonical spelling, and common header values.
 var (
 	headerTarget          = []byte("X-Amz-Target")
 	headerContentType     = []byte("Content-Type")
@@ -93,7 +93,7 @@ var (
 	identityEncoding = []byte("identity")
 )
 
-// begin starts a request with what every answer needs.
+// begin initializes the request and sets the headers that every response has.
 func (r *Request) begin(ctx *fasthttp.RequestCtx, route Route) {
 	r.HTTP, r.Service, r.Format, r.Action = ctx, route.service, route.format, unknownAction
 	r.server.SetCommonHeaders(&ctx.Response.Header)
@@ -105,7 +105,7 @@ func (r *Request) begin(ctx *fasthttp.RequestCtx, route Route) {
 	r.credential = headerCredential(&ctx.Request.Header)
 }
 
-// serve reads the request and carries it out.
+// serve parses and executes the request.
 func (r *Request) serve(route Route) error {
 	if r.IsQuery() && isJSONAsForm(&r.HTTP.Request) {
 		r.Format = JSON{}
@@ -126,7 +126,8 @@ func (r *Request) serve(route Route) error {
 	return r.carryOut(unreadable)
 }
 
-// parse reads the request and charges for its memory. Unreadable is reported after authentication, err at once.
+// parse reads the request and charges its memory to the budget. The caller reports err immediately, but reports
+// unreadable (a malformed request) only after authentication.
 func (r *Request) parse(route Route) (unreadable, err error) {
 	encoding := r.HTTP.Request.Header.PeekCanonical(headerContentEncoding)
 	if bytes.EqualFold(encoding, identityEncoding) {
@@ -156,11 +157,11 @@ func (r *Request) beginUnparsed(route Route) {
 	r.Action = cmp.Or(route.action, unknownAction)
 	if r.IsQuery() {
 		r.form.Reset()
-		r.In = r.form.Root() // which a Query request always has
+		r.In = r.form.Root() // In is never nil for a Query request
 	}
 }
 
-// read finds the action and parses the request. Size is that of Format.Read.
+// read finds the action and parses the request. size is the memory that parsing took, in bytes.
 func (r *Request) read(route Route) (size int, err error) {
 	if r.IsQuery() {
 		return r.readQuery()
@@ -198,7 +199,7 @@ func (r *Request) readQuery() (size int, err error) {
 	return size, err
 }
 
-// act runs the action. Its response starts in the buffer that the HTTP server sends from.
+// act runs the action, which writes its response directly into the HTTP server's send buffer.
 func (r *Request) act() error {
 	r.beginResponse(r.HTTP.Response.SwapBody(nil)[:0])
 	return r.Action.Run(r)
@@ -209,13 +210,12 @@ func (r *Request) beginResponse(buf []byte) {
 	r.auditResponse()
 }
 
-// ReplaceResponse makes body the response of a success, in place of what was written to Out.
+// ReplaceResponse makes body the successful response, discarding whatever was written to Out.
 func (r *Request) ReplaceResponse(body []byte) {
 	setBody(&r.HTTP.Response, append(r.dropResponse(), body...))
 }
 
-// finish completes the response, which is a success until fail said
-// otherwise, and the headers that every answer has.
+// finish completes the response and its headers. The response is a success unless fail was called.
 func (r *Request) finish() {
 	response := &r.HTTP.Response
 	if r.Out != nil {
@@ -248,7 +248,7 @@ func (r *Request) contentType() string {
 // keptBuffer is the largest buffer, in bytes, that a pooled request keeps.
 const keptBuffer = 64 << 10
 
-// setBody has buf sent. The connection keeps only a small buffer for its next response.
+// setBody makes buf the response body. The connection reuses buf for its next response only if buf is small.
 func setBody(response *fasthttp.Response, buf []byte) {
 	if cap(buf) > freeBuffer {
 		response.SetBodyRaw(buf)
@@ -273,7 +273,7 @@ func (r *Request) observe(status int) {
 	}
 }
 
-// dropResponse returns the buffer of the response, empty.
+// dropResponse discards the response written so far, and returns its emptied buffer.
 func (r *Request) dropResponse() []byte {
 	if r.Out == nil {
 		return r.HTTP.Response.SwapBody(nil)[:0]
@@ -281,7 +281,7 @@ func (r *Request) dropResponse() []byte {
 	return r.endResponse()[:0]
 }
 
-// release drops everything that belongs to this call.
+// release clears the per-call state so that the Request can return to the pool.
 func (r *Request) release() {
 	r.document.Release()
 	r.form.Release()
@@ -297,7 +297,7 @@ func (r *Request) release() {
 	r.Caller, r.index, r.Settings = Caller{}, 0, raftfsm.Settings{}
 }
 
-// SourceIP is what policies and the audit log take for the source of a request.
+// SourceIP returns the client address that policies and the audit log use.
 func (r *Request) SourceIP() string {
 	if r.call != nil {
 		return r.call.SourceIP

@@ -69,7 +69,7 @@ func (b *bodyReader) readFrom(stream io.Reader) error {
 	return nil
 }
 
-// grow doubles the buffer.
+// grow doubles the buffer, up to the body's maximum length.
 func (b *bodyReader) grow() error {
 	most := b.length
 	if most < 0 {
@@ -102,7 +102,7 @@ func (b *bodyReader) charge(size int) bool {
 	return b.server.resize(b.lease, size)
 }
 
-// chargeParsed charges for the parsed request, which many short values make far larger than its body.
+// chargeParsed charges the parsed request to the budget. Many short values make it far larger than the body.
 func (r *Request) chargeParsed(size int) error {
 	if size <= freeBuffer {
 		return nil

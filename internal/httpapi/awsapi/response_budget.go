@@ -14,7 +14,7 @@ import (
 // longer than memoryWait because the receive has already taken a log entry, and releasing it takes another.
 const receivedWait = 20 * time.Second
 
-// responseLease returns the lease of the response, and creates it on first use.
+// responseLease returns the memory lease of the response, creating it on first use.
 func (r *Request) responseLease() *budget.Lease {
 	if r.response == nil {
 		r.response = r.server.budgets.responses.Lease()
@@ -57,14 +57,14 @@ func (r *Request) chargeResponse() {
 	if size <= freeBuffer {
 		r.response.Release()
 		r.response = nil
-	} else if l := r.responseLease(); !l.TryResize(size) { // which makes stalled clients yield
+	} else if l := r.responseLease(); !l.TryResize(size) { // a failed TryResize causes stalled clients to be aborted
 		l.Set(size)
 	}
 }
 
 type receiveMemory struct{ *Request }
 
-// Reserve implements line.Memory. It reserves the contents of a receive, and a response with them.
+// Reserve implements line.Memory. It reserves memory for the received messages and for their copy in the response.
 func (r receiveMemory) Reserve(queue sqs.QueueKey, contents int) error {
 	size := 2 * contents
 	if r.responseLease().TryResize(size) {
@@ -80,7 +80,7 @@ func (r receiveMemory) Reserve(queue sqs.QueueKey, contents int) error {
 
 // growResponse restarts the empty response of a receive in a buffer that is large enough.
 func (r *Request) growResponse(messages []cluster.Message) {
-	const perMessage = 1 << 10 // bytes beside its content
+	const perMessage = 1 << 10 // response bytes per message, excluding its content
 	contents := 0
 	for i := range messages {
 		contents += len(messages[i].Content)
@@ -112,8 +112,8 @@ func (r *Request) escapeOverhead(text []byte) (overhead int) {
 	return overhead
 }
 
-// awaitEarlierReceives holds a receive back while others of its queue are waiting for memory, so
-// that it does not hide messages that it cannot return yet.
+// awaitEarlierReceives delays a receive while earlier receives on the same queue wait for memory. Otherwise it would
+// make messages invisible that it cannot return yet.
 func (r *Request) awaitEarlierReceives(queue sqs.QueueKey) error {
 	s := r.server
 	if !s.receivers.isBusy(queue) {

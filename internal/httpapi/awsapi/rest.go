@@ -22,8 +22,8 @@ type REST struct {
 	urlErr error
 }
 
-// ClaimREST parses the URL of a request whose path begins like those of a service. Name is the
-// segment of the path at a position, counted from 1. It returns nil for another service's request.
+// ClaimREST parses the URL of a request whose path has a service's prefix, and returns nil if the request is for
+// another service. REST.Name is set to the path segment at position, counted from 1.
 func ClaimREST(h *fasthttp.RequestHeader, service string, position int) *REST {
 	path, rawQuery, _ := strings.Cut(string(h.RequestURI()), "?")
 	c := new(REST)

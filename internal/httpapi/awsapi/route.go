@@ -6,15 +6,15 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// Route is what the head of a request says about it.
+// Route is the service, format and action of a request, as far as its request line and headers determine them.
 type Route struct {
 	service *Service
 	format  Format
-	action  *Action // nil if it is unknown, or the body has to tell
+	action  *Action // nil if the action is unknown or is named in the body
 	claimed bool
 }
 
-// route goes by Claim, and then by X-Amz-Target. The default is the first service.
+// route picks the service by Service.Claim, then by X-Amz-Target. The default is the first service.
 func (s *Server) route(h *fasthttp.RequestHeader) Route {
 	for _, service := range s.config.Services {
 		if service.Claim == nil {
@@ -34,7 +34,7 @@ func (s *Server) route(h *fasthttp.RequestHeader) Route {
 	return route
 }
 
-// RouteUnparsed tells who responds to a request whose body is not parsed, and in which format.
+// RouteUnparsed returns the service and the response format for a request whose body is not parsed.
 func (s *Server) RouteUnparsed(h *fasthttp.RequestHeader) Route {
 	route := s.route(h)
 	if service := s.signedService(headerCredential(h)); !route.claimed && service != nil && service.ClaimsUnparsed {
@@ -54,16 +54,16 @@ func (s *Server) signedService(c sigv4.Credential) *Service {
 	return nil
 }
 
-// Match is a set of reasons to give a Query request to a service. The service with the greatest
-// Match gets the request; of equals, the first in the list.
+// Match is a set of reasons to route a Query request to a service. The service with the greatest Match gets the
+// request. On a tie, the service listed first wins.
 type Match uint8
 
 // The reasons, from weakest to strongest. Likely and Certain are for Service.MatchQuery.
 const (
-	ByScope Match = 1 << iota // it is signed for the service
+	ByScope Match = 1 << iota // the request is signed for the service
 	Likely
-	ByAction  // the service has its Action
-	ByVersion // it has the service's Version
+	ByAction  // the service has the request's Action
+	ByVersion // the request's Version is the service's
 	Certain
 )
 

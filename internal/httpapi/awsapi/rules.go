@@ -6,12 +6,11 @@ import (
 	"holdfast.internal/policy"
 )
 
-// Rule finds what a request is about and authorizes it, before its action runs (service
-// authorization reference, "Actions, resources, and condition keys"). Action is the name of the
-// request in policies.
+// Rule identifies the resources of a request and authorizes it before its action runs (see AWS's service authorization
+// reference, "Actions, resources, and condition keys"). action is the name that policies use.
 type Rule func(r *Request, action string) error
 
-// applyRule rejects a request that is not allowed, or has no rule.
+// applyRule rejects a request that is not allowed, or whose action has no Rule.
 func (r *Request) applyRule() error {
 	switch {
 	case !r.Enforced():
@@ -27,8 +26,8 @@ func OnAccount(r *Request, action string) error {
 	return r.Authorize(action, policy.AccountResource(r.Settings.ARNs(), r.Caller.Account, action), nil)
 }
 
-// OnNothing is the rule of a request that names no possible resource. Its action tells who has
-// signed what is wrong, and cannot reach the broker (checkAuthorized).
+// OnNothing is the rule for a request whose resource name is invalid. A signed request passes, so that the action can
+// report the mistake, but checkAuthorized keeps it from reaching the broker.
 func OnNothing(r *Request, action string) error {
 	if r.Caller.Signed {
 		return nil

@@ -43,7 +43,7 @@ type Config struct {
 	CORSOrigins    []string
 	Now            func() time.Time
 	NewID          func() [16]byte
-	// Alive returns a function that reports whether the client of a connection is still there.
+	// Alive returns a function that reports whether the connection's client is still connected.
 	Alive func(net.Conn) func() bool
 }
 
@@ -51,15 +51,15 @@ type Config struct {
 type Server struct {
 	broker  Broker
 	config  Config
-	context context.Context // of all requests
+	context context.Context // shared by all requests
 
-	requests sync.Pool // of *Request
-	large    sync.Pool // of *Request with large buffers, which long polls must not hold
+	requests sync.Pool // pool of *Request
+	large    sync.Pool // separate pool of *Request with large buffers, so that long polls do not hold them
 	budgets  budgets
 	callers  verdicts.Callers
 	verdicts verdicts.Cache
 	regions  otherRegions
-	rootKey  *sigv4.Key // nil if there is none
+	rootKey  *sigv4.Key // nil if no root key is configured
 	keys     openedKeys
 	draining atomic.Bool
 	common   atomic.Pointer[commonHeaders]
@@ -69,9 +69,9 @@ type Server struct {
 	receivers   turns[sqs.QueueKey]
 	bulkParsers turns[string]
 
-	rates         rates // of signed requests, by account
-	unsignedRates rates // by the resource's account
-	denials       rates // by client address
+	rates         rates // rate limits of signed requests, by account
+	unsignedRates rates // rate limits of unsigned requests, by the resource's account
+	denials       rates // rate limits of denied requests, by client address
 	warnedOfPages atomic.Pointer[time.Time]
 }
 
@@ -91,12 +91,11 @@ func New(ctx context.Context, broker Broker, c Config) *Server {
 // Drain makes every later response close its connection.
 func (s *Server) Drain() { s.draining.Store(true) }
 
-// Serve serves a request whose body has been read. It returns the lease of the response, if it
-// has one, which the caller must release.
+// Serve serves a request whose body has been read. The caller must release the returned memory lease, if any.
 func (s *Server) Serve(ctx *fasthttp.RequestCtx) *budget.Lease { return s.serveAction(ctx, nil) }
 
-// Reject responds with an error to a request of which at most the head was read. The route is that
-// of RouteUnparsed, or zero without a head.
+// Reject responds with an error to a request whose body was not read. route comes from RouteUnparsed, or is zero if not
+// even the headers were read.
 func (s *Server) Reject(ctx *fasthttp.RequestCtx, route Route, err error) {
 	if route.service == nil {
 		route = Route{service: s.config.Services[0], format: queryXML{}}
@@ -109,7 +108,7 @@ func (s *Server) Reject(ctx *fasthttp.RequestCtx, route Route, err error) {
 	s.requests.Put(r)
 }
 
-// serveAction is Serve with a call, which is nil for a request from the network.
+// serveAction implements Serve and Call. c is nil for a request from the network.
 func (s *Server) serveAction(ctx *fasthttp.RequestCtx, c *call) *budget.Lease {
 	large := len(ctx.PostBody()) >= freeBody
 	r := s.pool(large).Get().(*Request)
@@ -132,8 +131,7 @@ func (s *Server) pool(large bool) *sync.Pool {
 	return &s.requests
 }
 
-// run carries out a request. A panic is the request's own failure: the
-// connection and all others go on.
+// run executes a request. A panic fails only that request; all connections stay open.
 func (s *Server) run(r *Request, route Route) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -146,14 +144,14 @@ func (s *Server) run(r *Request, route Route) {
 	}
 }
 
-// commonHeaders are those that every answer of a second has.
+// commonHeaders caches the headers shared by all responses within one second.
 type commonHeaders struct {
 	second sqs.Time
 	header fasthttp.ResponseHeader
 }
 
-// SetCommonHeaders begins the head of a response. Its Date is cluster time,
-// since clients correct their clocks by it when they sign.
+// SetCommonHeaders initializes the headers of a response. Date is cluster time, because clients use it to correct their
+// clock skew when they sign.
 func (s *Server) SetCommonHeaders(h *fasthttp.ResponseHeader) {
 	second := s.broker.Now() / 1000
 	common := s.common.Load()
@@ -167,9 +165,8 @@ func (s *Server) SetCommonHeaders(h *fasthttp.ResponseHeader) {
 	}
 }
 
-// newCommonHeaders makes the headers of a second, with the options of h. The
-// library sets a Date of its own and refuses any other, but for one in a head
-// that it has read.
+// newCommonHeaders builds the headers for one second, with the options of h. fasthttp sets its own Date and accepts a
+// different one only in headers that it has parsed, so the Date is parsed from text.
 func (s *Server) newCommonHeaders(second sqs.Time, h *fasthttp.ResponseHeader) *commonHeaders {
 	c := &commonHeaders{second: second}
 	h.CopyTo(&c.header)
@@ -178,7 +175,7 @@ func (s *Server) newCommonHeaders(second sqs.Time, h *fasthttp.ResponseHeader) *
 	if err := c.header.Read(bufio.NewReader(strings.NewReader(text))); err != nil {
 		panic("awsapi: read common headers: " + err.Error())
 	}
-	c.header.SetProtocol(nil) // or every status line would say "OK"
+	c.header.SetProtocol(nil) // otherwise every status line would say "OK"
 	c.header.SetStatusMessage(nil)
 	if s.config.NodeName != "" {
 		c.header.Set("x-holdfast-node", s.config.NodeName)

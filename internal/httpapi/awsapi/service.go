@@ -13,24 +13,24 @@ import (
 type Service struct {
 	// Name is the service's name in signatures, policies and the audit log.
 	Name string
-	// Actions is the result of the function Actions.
+	// Actions holds the service's actions by name. Build it with the function Actions.
 	Actions map[string]*Action
 
-	// Claim takes a request by its head, before any protocol is considered, and supplies the format
-	// of its body. It returns a nil Format for a request that is not the service's, and a nil
-	// Action for an unknown one. It may be called more than once for a request.
+	// Claim lets the service take a request based on its request line and headers, before any protocol is considered.
+	// It returns the body's Format, or nil if the request is not for this service. The Action is nil if unknown. Claim
+	// may be called more than once for a request.
 	Claim func(h *fasthttp.RequestHeader) (*Action, Format)
-	// TargetPrefix is how X-Amz-Target begins in the JSON protocol.
+	// TargetPrefix is the prefix of the X-Amz-Target header in the JSON protocol.
 	TargetPrefix string
-	// JSON11 gives its JSON responses the content type of version 1.1 of the protocol.
+	// JSON11 makes JSON responses use the content type of protocol version 1.1.
 	JSON11 bool
 	// Version and Namespace identify the service in the Query protocol.
 	Version, Namespace string
 	// MatchQuery adjusts how well a Query request matches the service.
 	MatchQuery func(r *Request, m Match) Match
-	// QueryAction replaces the function QueryAction.
+	// QueryAction, if set, finds the action of a Query request in place of the package's QueryAction function.
 	QueryAction func(r *Request) (*Action, error)
-	// ClaimsUnparsed gives the service the requests that are signed for it and whose body is not parsed.
+	// ClaimsUnparsed routes a request whose body is not parsed to this service if it is signed for this service.
 	ClaimsUnparsed bool
 	// Bulk accepts request bodies that are compressed with gzip or have very many values, and limits
 	// them to 1 MiB uncompressed. Such a request must be signed for the service if it is in the Query
@@ -39,20 +39,20 @@ type Service struct {
 
 	// Global also accepts signatures for the partition's global region.
 	Global bool
-	// NetworkOnly keeps the service from Server.Call.
+	// NetworkOnly makes the service unavailable through Server.Call.
 	NetworkOnly bool
-	// RateExempt keeps its requests from counting against the rate quota of an account.
+	// RateExempt exempts the service's requests from account rate quotas.
 	RateExempt bool
 	// ConditionKey returns the value of one of the service's own condition keys, given in lower case.
 	ConditionKey func(r *Request, key string) string
 	// Deny returns the error for a request that the policies do not allow.
 	Deny func(r *Request, d Denial) error
 
-	// Conditions replaces the common errors. An empty Message keeps the common one.
+	// Conditions overrides the common errors for this service. An empty Message keeps the common message.
 	Conditions map[Condition]Error
-	// Code and Message make the response to a ServiceError. Message is called once for a request. It
-	// reports false for an error type that is not the service's, which is then an internal error,
-	// as is every ServiceError of a service without them.
+	// Code and Message build the response to a ServiceError. Message is called once per request, and returns false for
+	// an error type of another service. That error becomes an internal error, as does every ServiceError if Code and
+	// Message are nil.
 	Code    func(code string) Error
 	Message func(r *Request, err ServiceError) (string, bool)
 	// AppendError appends the error document, and may set headers. Default: Request.AppendError.
@@ -63,10 +63,10 @@ type Service struct {
 	// AuditParameters adds scalar parameters to an audit event. It also sees the requests of other
 	// services, since a request may not have reached the service that it was meant for.
 	AuditParameters func(p Parameters)
-	// AuditResources adds the lists and maps of one of the service's requests, and returns the
-	// resources that it names. A bare name belongs to account.
+	// AuditResources adds the list and map parameters of the service's own requests to an audit event, and returns the
+	// resources that the request names. A name without an account belongs to account.
 	AuditResources func(r *Request, p Parameters, account string) []audit.Resource
-	// AuditResults are the members of responses that are logged.
+	// AuditResults lists the response members that are written to the audit log.
 	AuditResults []string
 }
 
@@ -74,18 +74,18 @@ type Service struct {
 type Action struct {
 	Name string
 	Run  func(r *Request) error
-	// Rule runs first while access is enforced. An action without one fails.
+	// Rule authorizes the request before Run if access is enforced. An action without a Rule then fails.
 	Rule   Rule
-	Output bool // its response has a document, even if there is nothing to say
-	Open   bool // it may come unsigned, from a link that has a secret in it
-	Data   bool // it is a data event in the audit log
-	// ReadOnly actions may run twice, and their results are not audited. Get*, List* and Check* always are.
+	Output bool // the response has a result document, even if it is empty
+	Open   bool // may be called unsigned, through a link that contains a secret
+	Data   bool // the audit log records the action as a data event
+	// ReadOnly actions may run twice, and their results are not audited. Implied for Get*, List* and Check*.
 	ReadOnly bool
 
-	permission string // its name in policies
+	permission string // the action's name in policies
 }
 
-// Actions indexes the actions of a service by name. To a policy, a batch is the action of its entries.
+// Actions indexes a service's actions by name. In policies, a batch action has the name of its single form.
 func Actions(service string, actions []Action) map[string]*Action {
 	byName := make(map[string]*Action, len(actions))
 	for _, a := range actions {

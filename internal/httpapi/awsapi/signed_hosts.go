@@ -7,11 +7,11 @@ import (
 	"holdfast.internal/httpapi/proxies"
 )
 
-// headerSignedHost tells a client whose signature does not match which hosts were tried.
+// headerSignedHost is the response header that lists the hosts tried when a signature does not match.
 const headerSignedHost = "x-holdfast-signed-host"
 
-// aliases are the hosts, and the prefix of the path, that a client may have signed before a proxy
-// changed them. None weakens a signature: each names this service.
+// aliases returns the hosts and the path prefix that a client may have signed before a proxy rewrote them. Accepting
+// them does not weaken the signature, because each one refers to this service.
 func (r *Request) aliases() (hosts []string, prefix string) {
 	add := func(scheme, host string) {
 		if isHost(host) {
@@ -20,7 +20,7 @@ func (r *Request) aliases() (hosts []string, prefix string) {
 	}
 	h := &r.HTTP.Request.Header
 	add("http", string(h.Host()))
-	add("https", string(h.Host())) // which may have ended at a proxy
+	add("https", string(h.Host())) // a proxy may have terminated TLS
 	if public, err := url.Parse(r.Settings.PublicURL); err == nil {
 		add(public.Scheme, public.Host)
 		prefix = strings.TrimRight(public.EscapedPath(), "/")
@@ -33,7 +33,7 @@ func (r *Request) aliases() (hosts []string, prefix string) {
 	return hosts, prefix
 }
 
-// toggleDefaultPort takes the default port of a scheme off a host, or puts it on one without a port.
+// toggleDefaultPort adds the scheme's default port to a host without a port, or removes it if present.
 func toggleDefaultPort(scheme, host string) string {
 	port := ":80"
 	if scheme == "https" {

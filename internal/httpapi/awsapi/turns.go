@@ -5,14 +5,14 @@ import (
 	"sync"
 )
 
-// turns lets one caller per key proceed at a time. The zero value is ready to use.
+// turns is a per-key mutex whose waits can be canceled. The zero value is ready to use.
 type turns[K comparable] struct {
 	mu    sync.Mutex
-	byKey map[K]*turn // only those with callers
+	byKey map[K]*turn // has only keys that are held or waited for
 }
 
 type turn struct {
-	taken chan struct{} // capacity 1
+	taken chan struct{} // capacity 1; full while a caller holds the key
 	users int
 }
 

@@ -6,8 +6,8 @@ import (
 	"holdfast.internal/httpapi/wire"
 )
 
-// Input adds to wire.Input, which is released and cannot grow. In the built-in formats, every
-// structure of a request implements it.
+// Input extends wire.Input, which is a released interface and cannot gain methods. In the built-in formats, every
+// structure of a request implements Input.
 type Input interface {
 	wire.Input
 	// Has reports whether a member of any type is present.
@@ -22,7 +22,7 @@ type Input interface {
 	Struct(name string) (wire.Input, bool)
 }
 
-// Output adds to wire.Output in the same way.
+// Output extends wire.Output, which is a released interface and cannot gain methods.
 type Output interface {
 	wire.Output
 	Float(name string, value float64)

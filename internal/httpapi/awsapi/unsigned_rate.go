@@ -11,10 +11,10 @@ const (
 	// deniedRate is how many unauthenticated requests per second may be denied to one client address.
 	deniedRate = 100
 
-	// deniedBurst lets a client that was quiet use the denials of this much more time at once.
+	// deniedBurst lets an idle client accumulate this much extra time's worth of deniedRate.
 	deniedBurst = 9 * time.Second
 
-	// addressBuckets bounds the memory for that limit. Addresses with the same hash share a bucket.
+	// addressBuckets bounds the memory of the denial rate limiter. Addresses with the same hash share a bucket.
 	addressBuckets = 1 << 14
 )
 
@@ -22,7 +22,7 @@ var errDeniedRate = Throttled.With("Too many requests from this address were den
 
 var addressSeed = maphash.MakeSeed()
 
-// addressBucket is the key of the client's address in Server.denials. An IPv6 client has a whole /64.
+// addressBucket returns the key of the client's address in Server.denials. IPv6 addresses are grouped by /64.
 func (r *Request) addressBucket() string {
 	address, _ := netip.ParseAddr(r.SourceIP())
 	if address.Is6() {

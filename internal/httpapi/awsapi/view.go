@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// viewer is a Broker with a replica of its own. Broker is released, so it cannot gain the method.
+// viewer is a Broker with a local replica. Broker is a released interface, so it cannot gain the method.
 type viewer interface{ View(func(raftfsm.View)) }
 
 // View is a linearizable read of a resource from this node's replica. It is for an action that needs
@@ -23,7 +23,7 @@ func (r *Request) View(resource raftfsm.ResourceKey, read func(raftfsm.View)) er
 		return err
 	}
 	replica.View(read)
-	// carryOut has the leader confirm a request's preconditions only if access was enforced.
+	// carryOut has the leader confirm preconditions only if access was enforced, so recheck the access mode here.
 	if r.server.broker.Settings().Access != r.Settings.Access {
 		return raftfsm.ErrOutdated
 	}

@@ -1,4 +1,4 @@
-// Package awscbor is the body of the Smithy RPC v2 CBOR protocol. Its data model is that of the
+// Package awscbor reads and writes the bodies of the Smithy RPC v2 CBOR protocol. The data model is the same as in the
 // AWS JSON protocol, so a request is converted to JSON and read by package awsjson.
 package awscbor
 
@@ -23,7 +23,7 @@ const ContentType = "application/cbor"
 // The limits of a request. No action needs more than 7 levels or 1,000 elements.
 const (
 	maxDepth    = 16
-	maxElements = 4096    // of one array or map
+	maxElements = 4096    // per array or map
 	maxItems    = 1 << 19 // as many values as package awsjson accepts
 )
 
@@ -57,7 +57,7 @@ func must[T any](mode T, err error) T {
 	return mode
 }
 
-// ToJSON converts a request. The result is at most 10 times as long. The error's text is for the client.
+// ToJSON converts a CBOR request to JSON, which is at most 10 times as long. Error texts are meant for the client.
 func ToJSON(body []byte) ([]byte, error) {
 	if len(body) == 0 {
 		return nil, nil
@@ -87,7 +87,7 @@ func ToJSON(body []byte) ([]byte, error) {
 // converter converts well-formed CBOR in one pass. It builds no tree of Go values, which can be a
 // hundred times as large as the body.
 type converter struct {
-	rest  []byte // of the body
+	rest  []byte // unread part of the body
 	text  []byte
 	items int
 }
@@ -169,7 +169,7 @@ func (c *converter) member() error {
 	return c.item()
 }
 
-// scalar leaves all but the most common types to the library, which allocates for each value.
+// scalar converts a scalar value. It decodes the most common types itself, because the library allocates per value.
 func (c *converter) scalar() (err error) {
 	switch h := c.peek(); {
 	case h.major == majorUnsigned:

@@ -29,7 +29,7 @@ type Writer struct{ buf bytes.Buffer }
 // Begin starts a response, to be appended to buf.
 func (w *Writer) Begin(buf []byte) { w.buf = *bytes.NewBuffer(append(buf, beginMap)) }
 
-// End finishes the response and returns the buffer. The Writer forgets it.
+// End finishes the response and returns the buffer, which the Writer no longer references.
 func (w *Writer) End() []byte {
 	buf := append(w.buf.Bytes(), end)
 	w.buf = bytes.Buffer{}
@@ -86,7 +86,7 @@ func (w *Writer) UUID(name string, id [16]byte) { w.Bytes(name, wire.AppendUUID(
 // OpenMember begins a member that is a structure.
 func (w *Writer) OpenMember(name string) { w.open(name, beginMap) }
 
-// CloseMember ends it.
+// CloseMember ends the structure begun by OpenMember.
 func (w *Writer) CloseMember(string) { w.buf.WriteByte(end) }
 
 // OpenList begins a list.
@@ -104,7 +104,7 @@ func (w *Writer) TimeItem(_ wire.List, value time.Time) { w.put(timestamp(value)
 // OpenStruct adds a structure to the open list.
 func (w *Writer) OpenStruct(wire.List) { w.buf.WriteByte(beginMap) }
 
-// CloseStruct ends it.
+// CloseStruct ends the structure begun by OpenStruct.
 func (w *Writer) CloseStruct(wire.List) { w.buf.WriteByte(end) }
 
 // CloseList ends the open list.
@@ -124,7 +124,7 @@ func (w *Writer) PairInt(_ wire.Map, key string, value int64) {
 // OpenEntry adds a structure to the open map.
 func (w *Writer) OpenEntry(_ wire.Map, key string) { w.open(key, beginMap) }
 
-// CloseEntry ends it.
+// CloseEntry ends the structure begun by OpenEntry.
 func (w *Writer) CloseEntry(wire.Map) { w.buf.WriteByte(end) }
 
 // CloseMap ends the open map.

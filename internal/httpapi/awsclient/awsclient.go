@@ -25,7 +25,7 @@ import (
 // Transport sends a request. Its URL has only a path and a query.
 type Transport func(*http.Request) (*http.Response, error)
 
-// Clients act in one account. A bare queue name is a valid QueueUrl.
+// Clients holds the SDK clients for one account. They accept a bare queue name as QueueUrl.
 type Clients struct {
 	SQS *sqs.Client
 	SNS *sns.Client
@@ -33,22 +33,22 @@ type Clients struct {
 	Scope   arns.Scope
 	Account string
 
-	// OpenQueues says that a queue without a policy accepts messages from every topic of its account.
+	// OpenQueues is true if a queue without a policy accepts messages from every topic of its account.
 	OpenQueues bool
 	// Senders returns the ARNs of the account's topics that send to a queue. The default calls
 	// ListSenders each time; a caller may set a cheaper source.
 	Senders func(ctx context.Context, queue string) ([]string, error)
 
 	http httpClient
-	// noEventBridge remembers a rejection with OlderState, which takes seconds. Copies share it.
+	// noEventBridge caches that EventBridge failed with OlderState, which takes seconds. Copies of Clients share it.
 	noEventBridge *atomic.Bool
 }
 
-// New returns clients for an account. The scope is the cluster's.
+// New returns clients for an account. scope must be the cluster's partition and region.
 func New(scope arns.Scope, account string, openQueues bool, transport Transport) *Clients {
 	client := httpClient{path: "/aws/" + url.PathEscape(account), transport: transport}
 	config := aws.Config{
-		Region:       "local", // the SDK rejects some names that a cluster may have, and nothing is signed
+		Region:       "local", // a placeholder: nothing is signed, and the SDK rejects some valid cluster region names
 		BaseEndpoint: aws.String("http://holdfast.invalid"),
 		HTTPClient:   client,
 		Retryer:      newRetryer,
@@ -68,10 +68,10 @@ func newRetryer() aws.Retryer {
 	})
 }
 
-// QueueARN is the ARN of the account's queue with that name.
+// QueueARN returns the ARN of the account's queue with that name.
 func (c *Clients) QueueARN(name string) string { return c.Scope.Queue(c.key(name)) }
 
-// TopicARN is the ARN of the account's topic with that name.
+// TopicARN returns the ARN of the account's topic with that name.
 func (c *Clients) TopicARN(name string) string { return c.Scope.Topic(c.key(name)) }
 
 // IsQueue reports whether an ARN, in any partition, refers to the account's queue with that name.
@@ -101,7 +101,7 @@ func (c httpClient) Do(in *http.Request) (*http.Response, error) {
 	return c.send(request)
 }
 
-// send returns only responses from the API.
+// send performs a request. A response from the admin port or a proxy, rather than the API, becomes an error.
 func (c httpClient) send(request *http.Request) (*http.Response, error) {
 	response, err := c.transport(request)
 	if err != nil {

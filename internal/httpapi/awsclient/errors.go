@@ -13,10 +13,10 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 )
 
-// OlderNode explains why a node does not have a route.
+// OlderNode is the error message for a node that is too old to have the requested route.
 const OlderNode = "the node runs an older version of Holdfast that does not support this command; upgrade it"
 
-// OlderState is the message of the API for an action that the cluster's state version does not have.
+// OlderState is the API's error message for an action that needs a newer state version than the cluster has.
 const OlderState = "The request needs a newer state version, so it was not applied. Try again once all nodes are upgraded."
 
 // PortError is an error from the admin port or a proxy: the request has not reached the API.
@@ -27,12 +27,12 @@ type PortError struct {
 
 func (e *PortError) Error() string { return e.Text }
 
-// RetryableError tells the SDK whether to retry.
+// RetryableError reports whether the SDK should retry the request.
 func (e *PortError) RetryableError() bool { return e.Status == http.StatusServiceUnavailable }
 
-// portErrorOf returns nil for a response from the API. Otherwise it consumes the response.
+// portErrorOf returns nil for a response from the API. It consumes any other response and returns a PortError.
 func portErrorOf(response *http.Response) error {
-	// The port's own errors are application/json. So are the responses of a REST API, but its errors have a type.
+	// Admin port errors and REST API responses are both application/json, but REST errors have an error type header.
 	h := response.Header
 	isPlainError := response.StatusCode >= http.StatusMultipleChoices && h.Get("Content-Type") == "application/json" && h.Get(errorTypeHeader) == ""
 	if h.Get("X-Amzn-Requestid") != "" && !isPlainError {
@@ -74,8 +74,8 @@ func Cause(err error) error {
 
 var jsonPosition = regexp.MustCompile(`\n at \[(Source|line): [^\]]*\]`)
 
-// WithoutPosition removes the position that AWS's JSON parser appends to an error text. It is noise for people,
-// and often refers to JSON that Holdfast has generated.
+// WithoutPosition removes the line and column that AWS's JSON parser appends to an error text. They are noise to users,
+// and often refer to JSON that Holdfast generated.
 func WithoutPosition(text string) string { return jsonPosition.ReplaceAllString(text, "") }
 
 type apiError struct{ api smithy.APIError }

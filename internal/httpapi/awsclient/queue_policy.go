@@ -36,8 +36,8 @@ func (c *Clients) QueueAttribute(ctx context.Context, queue string, name types.Q
 	return got.Attributes[string(name)], nil
 }
 
-// ChangePolicy replaces a queue's policy with what change makes of it, and reports whether that differs.
-// The write is a compare-and-swap: if somebody else changes the policy in between, change runs again.
+// ChangePolicy replaces a queue's policy with the result of change, and reports whether the policy changed. The write
+// is a compare-and-swap: if another client changes the policy in between, change runs again.
 func (c *Clients) ChangePolicy(ctx context.Context, queue string, change func(current string) (string, error)) (changed bool, err error) {
 	var (
 		replaced string
@@ -51,7 +51,7 @@ func (c *Clients) ChangePolicy(ctx context.Context, queue string, change func(cu
 			return false, err
 		}
 		current := got.Attributes[policyAttribute]
-		if failure != nil && current == replaced { // the write has failed for another reason
+		if failure != nil && current == replaced { // the policy is unchanged, so the write did not fail from a conflict
 			break
 		}
 		wanted, err := change(current)
@@ -68,12 +68,12 @@ func (c *Clients) ChangePolicy(ctx context.Context, queue string, change func(cu
 	return false, failure
 }
 
-// PolicyDigest identifies the text of a queue policy, which is empty if the queue has none.
+// PolicyDigest returns the SHA-256 of a queue policy's text. The text is empty for a queue without a policy.
 func PolicyDigest(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
 
-// PolicyAllowingTopics returns a queue policy, which may be empty, extended to allow the
-// topics that it does not allow yet. If it allows all of them, it is returned unchanged. A first policy
-// also allows the rules that TopicsToAllow has added.
+// PolicyAllowingTopics extends a queue policy, which may be empty, to allow the topics in senderARNs. A policy that
+// already allows them all is returned unchanged. If the policy is empty, the result also allows the EventBridge rules
+// that TopicsToAllow added to senderARNs.
 func PolicyAllowingTopics(current, queueARN string, senderARNs []string) (string, error) {
 	var topicARNs, ruleARNs []string
 	for _, source := range senderARNs {
@@ -100,10 +100,10 @@ func PolicyAllowingTopics(current, queueARN string, senderARNs []string) (string
 	return extended, nil
 }
 
-// deniedTopics lists the topics that a policy may not allow or, with certain, those that it does not allow.
-// The two differ because a client knows neither the queue's tags nor whether it is a legacy policy.
+// deniedTopics returns the topics that a policy might deny or, if certain is set, definitely denies. A client cannot
+// always be sure, because it knows neither the queue's tags nor whether the policy is a legacy policy.
 func deniedTopics(text, queueARN string, topicARNs []string, certain bool) (denied []string) {
-	document, _ := policy.Parse(text) // nil allows nothing
+	document, _ := policy.Parse(text) // a nil document allows nothing
 	if certain && document.DependsOnTags() {
 		return nil
 	}

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// RESTParameter is the query parameter of POST /aws/{account} that has the method and the target
-	// of a REST request, separated by a space. A signature always covers the query.
+	// RESTParameter is the query parameter of POST /aws/{account} that carries the method and target of a REST request,
+	// separated by a space. A request's signature always covers the query.
 	RESTParameter = "rest"
 
 	errorTypeHeader  = "X-Amzn-Errortype"
@@ -27,16 +27,16 @@ const (
 	json11 = "application/x-amz-json-1.1"
 )
 
-// REST calls an action of a REST-JSON API, such as Lambda's, whose SDK would add megabytes to the
-// binary. The target is an escaped path and query. Unless they are nil, in is the body and out
-// receives the response. Retries and error types are those of the SDK clients.
+// REST calls an action of a REST-JSON API, such as Lambda's, whose SDK would add megabytes to the binary. target is an
+// escaped path and query. in is encoded as the body and out receives the response; either may be nil. Retries and error
+// types are the same as in the SDK clients.
 func (c *Clients) REST(ctx context.Context, method, target string, in, out any) error {
 	query := "?" + url.Values{RESTParameter: {method + " " + target}}.Encode()
 	return c.call(ctx, query, http.Header{"Content-Type": {"application/json"}}, in, out)
 }
 
-// JSON is like REST for an API that speaks both AWS JSON 1.0 and Query. The target is the value of
-// X-Amz-Target, and errors have the codes of Query.
+// JSON is like REST for an API that speaks both AWS JSON 1.0 and Query. target is the value of X-Amz-Target. Errors
+// carry the error codes of the Query protocol.
 func (c *Clients) JSON(ctx context.Context, target string, in, out any) error {
 	return c.call(ctx, "", http.Header{"Content-Type": {"application/x-amz-json-1.0"}, "X-Amz-Target": {target}}, in, out)
 }

@@ -48,7 +48,7 @@ func (c *Clients) rulesSendingTo(ctx context.Context, queue string) (ruleARNs []
 	return ruleARNs, nil
 }
 
-// unlessHidden returns nil for an error which says that the caller has nothing to see.
+// unlessHidden returns err, or nil if err means that the resource is missing, unsupported or forbidden.
 func unlessHidden(err error) error {
 	if port, ok := errors.AsType[*PortError](err); ok && (port.Text == OlderNode || port.Status == http.StatusForbidden) {
 		return nil
@@ -59,7 +59,7 @@ func unlessHidden(err error) error {
 	return err
 }
 
-// listAll joins one member of all pages of an EventBridge action.
+// listAll calls a paginated EventBridge action and concatenates the named list member of all pages.
 func listAll[T any](ctx context.Context, c *Clients, action, member string, request map[string]any) (all []T, err error) {
 	for {
 		var (
@@ -83,9 +83,9 @@ func isRule(arn string) bool {
 	return parsed.Service == "events"
 }
 
-// policyAllowingRules returns a queue's first policy.
+// policyAllowingRules returns a new queue policy that allows the given rules to send to the queue.
 func policyAllowingRules(queueARN string, ruleARNs []string) string {
-	queue, _ := json.Marshal(queueARN) // strings always have an encoding
+	queue, _ := json.Marshal(queueARN) // marshaling strings cannot fail
 	rules, _ := json.Marshal(sortedSet(ruleARNs))
 	return `{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"Service":"events.amazonaws.com"},"Action":"sqs:SendMessage",` +
 		`"Resource":` + string(queue) + `,"Condition":{"ArnEquals":{"aws:SourceArn":` + string(rules) + `}}}]}`

@@ -11,8 +11,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 )
 
-// PrepareQueue checks that a queue exists, which SNS does not, and makes sure that it accepts the
-// messages of a topic. It is AllowTopics, except that a queue which needs no policy gets none.
+// PrepareQueue checks that a queue exists, which SNS does not check, and ensures that it accepts a topic's messages.
+// Unlike AllowTopics, it adds no policy to a queue that needs none.
 func (c *Clients) PrepareQueue(ctx context.Context, queue, topicARN string) (allowed []string, err error) {
 	current, err := c.QueueAttribute(ctx, queue, types.QueueAttributeNamePolicy)
 	if topic, _ := arn.Parse(topicARN); err != nil || c.acceptsOwnTopics(current) && topic.AccountID == c.Account {
@@ -21,8 +21,8 @@ func (c *Clients) PrepareQueue(ctx context.Context, queue, topicARN string) (all
 	return c.AllowTopics(ctx, queue, topicARN)
 }
 
-// AllowTopics extends a queue's policy so that the topics may send to the queue. If it had to, it
-// returns TopicsToAllow.
+// AllowTopics extends a queue's policy so that the topics may send to the queue. It returns the result of TopicsToAllow
+// if it changed the policy, and nil otherwise.
 func (c *Clients) AllowTopics(ctx context.Context, queue string, topicARNs ...string) (allowed []string, err error) {
 	changed, err := c.ChangePolicy(ctx, queue, func(current string) (_ string, err error) {
 		if allowed, err = c.TopicsToAllow(ctx, queue, current, topicARNs); err != nil {
@@ -36,9 +36,9 @@ func (c *Clients) AllowTopics(ctx context.Context, queue string, topicARNs ...st
 	return allowed, nil
 }
 
-// TopicsToAllow returns the topics that a queue's next policy must allow in order to add topicARNs.
-// A first policy locks out the topics that have needed none, so it must name them too. For the same
-// reason, the result then has the ARNs of EventBridge rules.
+// TopicsToAllow returns the senders that a queue's policy must allow once topicARNs are added. Giving a queue its first
+// policy would lock out the topics and EventBridge rules that could send without one, so in that case the result
+// includes their ARNs too.
 func (c *Clients) TopicsToAllow(ctx context.Context, queue, currentPolicy string, topicARNs []string) ([]string, error) {
 	if !c.acceptsOwnTopics(currentPolicy) {
 		return topicARNs, nil
@@ -77,7 +77,8 @@ func (c *Clients) ListSenders(ctx context.Context) (map[string][]string, error) 
 	return senders, nil
 }
 
-// addSender lists by topic, because ListSubscriptions omits the subscriptions of other accounts.
+// addSender records the queues that a topic sends to. It lists subscriptions by topic, because ListSubscriptions omits
+// the subscriptions of other accounts.
 func (c *Clients) addSender(ctx context.Context, senders map[string][]string, topicARN string) error {
 	for pages := sns.NewListSubscriptionsByTopicPaginator(c.SNS, &sns.ListSubscriptionsByTopicInput{TopicArn: &topicARN}); pages.HasMorePages(); {
 		page, err := pages.NextPage(ctx)
@@ -85,7 +86,7 @@ func (c *Clients) addSender(ctx context.Context, senders map[string][]string, to
 			return err
 		}
 		for _, s := range page.Subscriptions {
-			if !arn.IsARN(aws.ToString(s.SubscriptionArn)) { // it is not confirmed
+			if !arn.IsARN(aws.ToString(s.SubscriptionArn)) { // the subscription is not confirmed
 				continue
 			}
 			got, err := c.SNS.GetSubscriptionAttributes(ctx, &sns.GetSubscriptionAttributesInput{SubscriptionArn: s.SubscriptionArn})

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/policy"
 )
 
-// admit allows topics in a policy. It extends the statement from an earlier call if there is one, because
-// a policy may have only ten conditions.
+// admit returns the policy text extended to allow the topics. It reuses the statement added by an earlier call, if any,
+// because a policy may have only ten conditions.
 func admit(text, queueARN string, topicARNs []string) string {
 	for _, statement := range statementsOf(text) {
 		listed := sourceARNs(statement)
@@ -28,7 +28,7 @@ func topicStatement(queueARN string, topicARNs []string) string {
 	return string(statementsOf(policy.AdmitTopics("", queueARN, topicARNs))[0])
 }
 
-// statementsOf returns nothing unless the policy has a list of statements, as policy.AdmitTopics writes it.
+// statementsOf returns a policy's statements, or nil unless they are a list, as policy.AdmitTopics writes them.
 func statementsOf(text string) []json.RawMessage {
 	var document struct{ Statement []json.RawMessage }
 	_ = json.Unmarshal([]byte(text), &document)

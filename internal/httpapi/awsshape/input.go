@@ -17,25 +17,25 @@ import (
 	"holdfast.internal/internal/httpapi/awsapi"
 )
 
-// Unlimited is the maximum of a member that has none.
+// Unlimited is the upper bound to pass for a member that has no maximum.
 const Unlimited = math.MaxInt
 
-// maxViolations is how many violations an error lists.
+// maxViolations is the maximum number of constraint violations listed in one error.
 const maxViolations = 20
 
 // Input reads one structure of a request, and checks the constraints of AWS's API model. An absent
 // member is read as the zero value. An action reads all its members and then calls Err.
 type Input struct {
 	members  awsapi.Input // nil if the structure is absent
-	path     string       // empty, or such as "MetricData.member.1."
+	path     string       // prefix of member names, such as "MetricData.member.1."; empty at the top level
 	problems *problems
 }
 
-// problems are what is wrong with a request.
+// problems collects the validation errors of a request.
 type problems struct {
 	request     wire.Input
 	invalid     awsapi.Error
-	unsupported string // the first such parameter
+	unsupported string // name of the first unsupported parameter
 	violations  []string
 }
 
@@ -44,7 +44,7 @@ func Read(request wire.Input, invalid awsapi.Error) Input {
 	return Input{members: request.(awsapi.Input), problems: &problems{request: request, invalid: invalid}}
 }
 
-// Err reports what was wrong with the members that were read, anywhere in the request.
+// Err returns the validation error for all members read so far, anywhere in the request, or nil.
 func (in Input) Err() error {
 	switch p := in.problems; {
 	case p.request.Err() != nil:
@@ -63,7 +63,7 @@ func (in Input) Name(member string) string { return in.path + member }
 // Has reports whether a member is present.
 func (in Input) Has(member string) bool { return in.members != nil && in.members.Has(member) }
 
-// Require records the members that are absent, unless the structure itself is.
+// Require records a violation for each absent member. It does nothing if the whole structure is absent.
 func (in Input) Require(members ...string) {
 	for _, member := range members {
 		if in.members != nil && !in.Has(member) {
@@ -79,12 +79,12 @@ func (in Input) Unsupported(members ...string) {
 	}
 }
 
-// Violate records that a value fails a constraint, which completes "Member must".
+// Violate records that a value fails a constraint. The constraint text follows "Member must" in the message.
 func (in Input) Violate(member string, value any, constraint string) {
 	in.addViolation(member, fmt.Sprintf("'%v'", value), constraint)
 }
 
-// addViolation names MetricData.member.1.Unit as metricData.1.member.unit, as AWS's validator does.
+// addViolation records a violation. Like AWS, it spells MetricData.member.1.Unit as metricData.1.member.unit.
 func (in Input) addViolation(member, value, constraint string) {
 	p := in.problems
 	if len(p.violations) == maxViolations {
@@ -100,8 +100,8 @@ func (in Input) addViolation(member, value, constraint string) {
 	p.violations = append(p.violations, "Value "+value+" at '"+strings.Join(parts, ".")+"' failed to satisfy constraint: Member must "+constraint)
 }
 
-// checkRange checks a property of a value, its "length" or "value", and reports whether it is in range.
-// It is generic so that a valid value is not copied to the heap.
+// checkRange reports whether n is in [low, high], and records a violation if not. property names what n measures:
+// "length" or "value". The function is generic so that a valid value does not escape to the heap.
 func checkRange[V any](in Input, member string, value V, property string, n, low, high int) bool {
 	switch {
 	case n < low:
@@ -135,7 +135,7 @@ func (in Input) Text(member string, minLength, maxLength int) string {
 	return text
 }
 
-// surelyInRange saves counting the characters of most texts.
+// surelyInRange reports whether the byte length alone proves the text in range, which avoids counting characters.
 func surelyInRange(text string, minLength, maxLength int) bool {
 	return len(text) >= utf8.UTFMax*minLength && len(text) <= maxLength
 }
@@ -189,7 +189,7 @@ func (in Input) Int(member string, low, high int) int {
 	return int(n)
 }
 
-// Float may return NaN or an infinite value, as may Floats.
+// Float reads a double. Like Floats, it may return NaN or an infinite value.
 func (in Input) Float(member string) float64 {
 	f, _ := readMember(in, awsapi.Input.Float, member)
 	return f
@@ -229,7 +229,7 @@ func (in Input) nested(member string, inner wire.Input) Input {
 // ItemName returns the name of the item at index i of a list.
 func ItemName(list string, i int) string { return list + ".member." + strconv.Itoa(i+1) }
 
-// Structures returns nil for a list that is too long, as do Texts and Enums.
+// Structures reads a list of structures. Like Texts and Enums, it returns nil for a list that is too long.
 func (in Input) Structures(member string, maxItems int) []Input {
 	items, ok := readMember(in, awsapi.Input.Structs, ListOf(member))
 	if !ok {

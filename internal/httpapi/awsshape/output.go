@@ -16,7 +16,7 @@ func Write(r *awsapi.Request) Output { return Output{r.Out} }
 // ListOf describes a list that is not flattened.
 func ListOf(name string) wire.List { return wire.List{JSON: name, Query: name, Member: "member"} }
 
-// OptionalText omits an empty value.
+// OptionalText writes a string unless it is empty.
 func (o Output) OptionalText(name, value string) {
 	if value != "" {
 		o.Text(name, value)

@@ -14,9 +14,9 @@ import (
 
 // Budget is a number of bytes that leases share. It is safe for concurrent use.
 //
-// One lease at a time may overdraw the budget, and can then grow without waiting. So leases that
-// are all waiting to grow cannot deadlock, and a lease larger than the limit is possible. Unless
-// Set adds more, the bytes in use are at most the limit plus the size of that lease.
+// One lease at a time may overdraw the budget, and can then grow without waiting. This prevents deadlock among leases
+// that all wait to grow, and permits a lease larger than the limit. Unless Set adds more, the bytes in use are at most
+// the limit plus the size of the overdrawing lease.
 type Budget struct {
 	limit int
 
@@ -24,7 +24,7 @@ type Budget struct {
 	used      int
 	overdraft *Lease
 	waiters   []*waiter // oldest lease first, so that work in progress finishes first
-	leases    uint64    // number created
+	leases    uint64    // number of leases created
 	shortages uint64    // number of times that a lease did not fit
 }
 
@@ -85,7 +85,7 @@ func (l *Lease) Resize(ctx context.Context, size int) error {
 
 	l.waiting = false
 	if l.watch != nil {
-		l.watch.moved = minProgress // the delay was not the client's
+		l.watch.moved = minProgress // time spent waiting for the budget is not a client stall
 	}
 	if l.size == size {
 		return nil
@@ -135,7 +135,7 @@ func (b *Budget) try(l *Lease, size int) bool {
 	return true
 }
 
-// admit reports whether l may have that size, and gives it the overdraft if it needs it.
+// admit reports whether l may have the given size. If l must exceed the limit, admit makes it the overdraft lease.
 func (b *Budget) admit(l *Lease, size int) bool {
 	if size <= l.size || l == b.overdraft {
 		return true

@@ -12,7 +12,7 @@ const (
 type watch struct {
 	timer     *time.Timer
 	moved     int    // bytes transferred in this period
-	shortages uint64 // of the budget when this period began
+	shortages uint64 // Budget.shortages at the start of this period
 }
 
 // Watch declares that the lease is now held for a transfer to or from a client. If the client

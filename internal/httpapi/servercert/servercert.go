@@ -16,7 +16,7 @@ type Certificate struct {
 	current           atomic.Pointer[tls.Certificate]
 }
 
-// Load reads the files.
+// Load reads a certificate and its key from PEM files.
 func Load(certFile, keyFile string) (*Certificate, error) {
 	c := &Certificate{certFile: certFile, keyFile: keyFile}
 	if err := c.Reload(); err != nil {

@@ -10,7 +10,7 @@ import (
 	"syscall"
 )
 
-// Write replaces a file that has one writer. It goes through path.tmp, so crashes leave at most one stray file.
+// Write replaces a file that has a single writer. It writes path.tmp first, so crashes leave at most one stray file.
 func Write(path string, data []byte, perm fs.FileMode) error {
 	temp, err := os.OpenFile(path+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, perm)
 	if err != nil {
@@ -44,7 +44,7 @@ func Discard(temp *os.File) {
 	_ = os.Remove(temp.Name())
 }
 
-// SyncDir makes the names in dir durable. If unsupported is true, err says that the file system cannot.
+// SyncDir makes the entries of dir durable. unsupported is true if the file system cannot sync directories.
 func SyncDir(dir string) (unsupported bool, err error) {
 	d, err := os.Open(dir)
 	if err != nil {

@@ -11,8 +11,8 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	return AwaitTick(ctx, time.After(d)) && ctx.Err() == nil
 }
 
-// AwaitTick waits for the next tick, and returns false if ctx is done first. Loops that always run
-// use it: tickers that were started together wake the process once, whereas sleeps drift apart.
+// AwaitTick waits for the next tick, and returns false if ctx is done first. Background loops prefer it to Sleep,
+// because tickers that start together wake the process once, whereas sleeps drift apart.
 func AwaitTick(ctx context.Context, ticks <-chan time.Time) bool {
 	select {
 	case <-ticks:

@@ -10,7 +10,7 @@ import (
 // Overhead is the number of bytes that encryption adds to an item.
 const Overhead = 28
 
-// numbersPerSubkey is part of the stored format.
+// numbersPerSubkey is how many consecutive item numbers share a subkey. It is part of the stored format.
 const numbersPerSubkey = 1 << 20
 
 // ErrInvalid means that data was changed, moved or cut off, or that it belongs to another key.

@@ -10,7 +10,7 @@ const chunkSize = 64 << 10
 
 var errClosed = errors.New("the encrypted stream is closed")
 
-// StreamSize is the encrypted size of a stream with the given size.
+// StreamSize returns the encrypted size of a stream with plain bytes of plaintext.
 func StreamSize(plain int64) int64 { return plain + (plain/chunkSize+1)*Overhead }
 
 // Writer encrypts a stream.
@@ -68,7 +68,7 @@ type Reader struct {
 	next   uint64
 	buffer []byte
 	unread []byte
-	err    error // to return after unread
+	err    error // returned once unread is drained
 }
 
 // NewReader returns a Reader that decrypts src, which must end where the stream ends.
@@ -89,7 +89,7 @@ func (r *Reader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// readChunk returns the last chunk together with io.EOF.
+// readChunk reads and decrypts the next chunk. It returns io.EOF together with the last chunk.
 func (r *Reader) readChunk() ([]byte, error) {
 	n, err := io.ReadFull(r.src, r.buffer)
 	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {

@@ -1,3 +1,3 @@
-// Package orphan ends a child process whose parent has died without cleaning up, on
-// systems that lack Linux's parent-death signal.
+// Package orphan terminates a child process whose parent has died without cleaning up, on systems that lack Linux's
+// parent-death signal.
 package orphan

@@ -9,10 +9,10 @@ import (
 	"syscall"
 )
 
-// Start starts child, which gets signal if this process ends first. The caller must call wait
-// in place of child.Wait.
+// Start starts child, which receives signal if this process exits first. The caller must call wait instead of
+// child.Wait.
 //
-// On Linux it adds nothing to child.Start: set SysProcAttr.Pdeathsig there.
+// On Linux, Start only calls child.Start; set SysProcAttr.Pdeathsig there.
 func Start(child *exec.Cmd, signal syscall.Signal) (wait func() error, err error) {
 	if err := child.Start(); err != nil {
 		return nil, err
@@ -27,16 +27,16 @@ func Start(child *exec.Cmd, signal syscall.Signal) (wait func() error, err error
 		return nil, err
 	}
 	return func() error {
-		defer release() // the process id can now be reused
+		defer release() // stop the watcher, because the child's PID can now be reused
 		return child.Wait()
 	}, nil
 }
 
-// startWatcher has signal sent to pid if this process ends before it calls release. The watcher is
-// a shell that reads from a pipe, which the kernel then closes.
+// startWatcher arranges for signal to be sent to pid if this process exits before calling release. The watcher is a
+// shell that reads from a pipe, which the kernel closes when this process exits.
 func startWatcher(pid int, signal syscall.Signal) (release func(), err error) {
 	watcher := exec.Command("/bin/sh", "-c", `read -r line || kill "-$1" "$2"`, "sh", strconv.Itoa(int(signal)), strconv.Itoa(pid))
-	watcher.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a signal from the terminal must not end it
+	watcher.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // signals from the terminal must not kill the watcher
 	pipe, err := watcher.StdinPipe()
 	if err == nil {
 		err = watcher.Start()

@@ -11,12 +11,12 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// Mask stands for what was removed.
+// Mask is the placeholder for redacted text.
 const Mask = "****"
 
-// Endpoint returns an ARN as it is, and the scheme and host of a URL: webhooks keep their secret in
-// the path or query. It returns Mask for an email address or phone number, and for a URL with an @
-// behind its host, which may then be the beginning of a password.
+// Endpoint returns an ARN unchanged, and only the scheme and host of a URL, because webhooks keep their secret in the
+// path or query. It returns Mask for an email address or phone number, and for a URL with an @ after the host, because
+// the apparent host may then contain the start of a password.
 func Endpoint(endpoint string) string {
 	if _, ok := arns.Parse(endpoint); ok {
 		return endpoint
@@ -30,9 +30,9 @@ func Endpoint(endpoint string) string {
 
 var (
 	urlInText = regexp.MustCompile(`(?i)(?:https?|smtps?)://[^\s"\x00]*[^\s"\x00:,;.')]`)
-	// maskedUser is a user whose password is masked already, as in settings.
+	// maskedUser matches the user info of a URL whose password is already masked, as in settings.
 	maskedUser = regexp.MustCompile(`://[^/:@]*:\*{4}@`)
-	// nextInList begins another item of a list such as a=URL,b=URL. Any other comma belongs to the URL.
+	// nextInList matches the start of the next item in a list such as a=URL,b=URL. Other commas belong to the URL.
 	nextInList = regexp.MustCompile(`(?i),[\w.-]+=https?://`)
 )
 

@@ -1,5 +1,5 @@
-// Package semaphore limits concurrency by key. Unlike that of golang.org/x/sync/semaphore, a limit
-// can change while slots are held.
+// Package semaphore limits concurrency by key. Unlike in golang.org/x/sync/semaphore, a limit can change while slots
+// are held.
 package semaphore
 
 import (
@@ -69,7 +69,7 @@ func (k *Keyed) HasWaiters(key string) bool {
 	return s != nil && len(s.waiters) > 0
 }
 
-// semaphore returns that of a key, with the limit applied. A limit below 1 counts as 1.
+// semaphore returns the key's semaphore, creating it if needed, and sets its limit. A limit below 1 counts as 1.
 func (k *Keyed) semaphore(key string, limit int) *semaphore {
 	s := k.byKey[key]
 	if s == nil {

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Scope is the partition and region in a cluster's ARNs. The partition is not always that of the
-// region: a cluster keeps the one with which it was created.
+// Scope is the partition and region in a cluster's ARNs. The partition may not match the region, because a cluster
+// keeps the partition that it was created with.
 type Scope struct {
 	Partition Partition
 	Region    string

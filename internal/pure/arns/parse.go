@@ -5,8 +5,8 @@ import "strings"
 // ARN is an Amazon Resource Name, split into its parts.
 type ARN struct{ Partition, Service, Region, Account, Resource string }
 
-// Parse splits an ARN without allocating. Any part may be empty, and the resource may contain colons.
-// Apply calls Parse, so the texts that it accepts must not change.
+// Parse splits an ARN without allocating. Any part may be empty, and the resource may contain colons. The state
+// machines call Parse while applying the log, so the set of accepted inputs must never change.
 func Parse(text string) (a ARN, ok bool) {
 	rest, isARN := strings.CutPrefix(text, "arn:")
 	a.Partition, rest, _ = strings.Cut(rest, ":")

@@ -10,8 +10,8 @@ type partition struct {
 	globalRegion string
 }
 
-// partitions are those of the AWS SDKs, which do not export their table. Default comes first.
-// Apply reads the domains, so a new row needs a new state version.
+// partitions mirrors the unexported partition table of the AWS SDKs. Default comes first. The state machines read the
+// domains while applying the log, so a new row needs a new state version.
 var partitions = []partition{
 	{Default, "", "amazonaws.com", "api.aws", "us-east-1"},
 	{"aws-cn", "cn-", "amazonaws.com.cn", "api.amazonwebservices.com.cn", "cn-north-1"},

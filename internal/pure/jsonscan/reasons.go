@@ -1,6 +1,6 @@
 package jsonscan
 
-// The reasons of errors. Package sns exports them under the same names, and httpapi/words has their texts.
+// Values of Error.Reason. Package sns exports them under the same names, and httpapi/words has their messages.
 const (
 	ReasonJSONNoColon          = "JSONNoColon"
 	ReasonJSONNoName           = "JSONNoName"

@@ -7,11 +7,10 @@ import (
 	"unicode/utf8"
 )
 
-// MaxDepth is how deep objects and arrays may lie in each other, in policies
-// and in bodies (the limit of the JSON parser that AWS uses).
+// MaxDepth is the nesting limit for objects and arrays in policies and bodies, as in AWS's JSON parser.
 const MaxDepth = 1000
 
-// Kind says what a JSON token is.
+// Kind is the type of a JSON token.
 type Kind byte
 
 // The kinds of tokens.
@@ -29,14 +28,13 @@ const (
 	Null
 )
 
-// Token is one JSON token: text[From:To], for strings and names without their
-// quotes and still escaped.
+// Token is one JSON token, text[From:To]. For strings and names, the range excludes the quotes and is still escaped.
 type Token struct {
 	Kind     Kind
 	From, To int
 }
 
-// Start is the offset of the token, its opening quote included.
+// Start returns the offset of the token, including its opening quote.
 func (t Token) Start() int {
 	if t.Kind == String || t.Kind == Name {
 		return t.From - 1
@@ -44,7 +42,7 @@ func (t Token) Start() int {
 	return t.From
 }
 
-// End is the offset behind the token, its closing quote included.
+// End returns the offset just past the token, including its closing quote.
 func (t Token) End() int {
 	if t.Kind == String || t.Kind == Name {
 		return t.To + 1
@@ -52,11 +50,10 @@ func (t Token) End() int {
 	return t.To
 }
 
-// IsScalar reports whether the token is a value that holds no others.
+// IsScalar reports whether the token is a string, number, boolean or null.
 func (t Token) IsScalar() bool { return t.Kind >= String }
 
-// Error says what is wrong with a JSON text, as the parser that AWS uses
-// tells faults apart, and at which offset.
+// Error is a JSON syntax error and its offset. The reasons match the cases that AWS's parser distinguishes.
 type Error struct {
 	Reason string
 	Args   []any
@@ -72,13 +69,13 @@ type expectation byte
 
 const (
 	aValue       expectation = iota
-	aFirstValue              // of an array, which may also end
-	aFirstName               // of an object, which may also end
-	aCommaOrEnd              // of the array or object that is open
-	aColon                   // behind a name
-	nothingElse              // the text is over
-	aNameOnly                // behind a comma
-	aValueOfList             // behind a comma
+	aFirstValue              // an array's first value, or its end
+	aFirstName               // an object's first name, or its end
+	aCommaOrEnd              // a comma, or the end of the open array or object
+	aColon                   // the colon after a name
+	nothingElse              // the end of the text
+	aNameOnly                // a name, after a comma in an object
+	aValueOfList             // a value, after a comma in an array
 )
 
 // Scanner reads the tokens of a JSON text one by one.
@@ -86,16 +83,16 @@ type Scanner struct {
 	text    string
 	at      int
 	expects expectation
-	inside  []Kind // ObjectStart or ArrayStart for each that is open
+	inside  []Kind // stack of open containers, each ObjectStart or ArrayStart
 }
 
 // New returns a scanner at the beginning of a text.
 func New(text string) Scanner { return Scanner{text: text} }
 
-// Depth is how many objects and arrays are open.
+// Depth returns the number of open objects and arrays.
 func (s *Scanner) Depth() int { return len(s.inside) }
 
-// Next returns the next token; EndOfText comes behind the only value.
+// Next returns the next token, or EndOfText after the top-level value.
 func (s *Scanner) Next() (Token, *Error) {
 	s.skipSpace()
 	if s.at >= len(s.text) {
@@ -125,8 +122,7 @@ func (s *Scanner) Next() (Token, *Error) {
 	return s.value(c)
 }
 
-// Value reads one value of a text that is known to be JSON, and returns it as it is;
-// empty at the end of an array.
+// Value returns the raw text of the next value, or "" at the end of an array. The text must be valid JSON.
 func (s *Scanner) Value() string {
 	depth := s.Depth()
 	t, _ := s.Next()
@@ -140,8 +136,8 @@ func (s *Scanner) Value() string {
 	return s.text[from:t.End()]
 }
 
-// SkipToEnd goes past the end of the innermost open object or array, and returns the offset there. It is
-// several times as fast as reading the tokens, because it takes the text to be valid.
+// SkipToEnd advances past the end of the innermost open object or array, and returns the new offset. It assumes valid
+// JSON, which makes it several times as fast as reading the tokens.
 func (s *Scanner) SkipToEnd() int {
 	text, i := s.text, s.at
 	for depth := 1; depth > 0 && i < len(text); i++ {
@@ -163,7 +159,7 @@ func (s *Scanner) SkipToEnd() int {
 	return s.at
 }
 
-// trailing refuses what follows the value that a text is.
+// trailing returns the error for text that follows the top-level value.
 func (s *Scanner) trailing(c byte) (Token, *Error) {
 	at := s.at
 	if _, err := s.value(c); err != nil {
@@ -183,7 +179,7 @@ func (s *Scanner) skipSpace() {
 	}
 }
 
-// end is what the end of the text means here.
+// end handles the end of the input, which is an error if an object or array is still open.
 func (s *Scanner) end() (Token, *Error) {
 	if len(s.inside) == 0 {
 		return Token{Kind: EndOfText, From: s.at, To: s.at}, nil
@@ -260,7 +256,7 @@ func (s *Scanner) close(kind Kind) (Token, *Error) {
 	return Token{Kind: kind, From: s.at - 1, To: s.at}, nil
 }
 
-// valueDone is called behind each value.
+// valueDone sets what the scanner expects after a complete value.
 func (s *Scanner) valueDone() {
 	s.expects = aCommaOrEnd
 	if len(s.inside) == 0 {
@@ -268,7 +264,7 @@ func (s *Scanner) valueDone() {
 	}
 }
 
-// quoted reads a string, which starts here, and checks its escapes.
+// quoted reads the string at the current offset and checks its escapes.
 func (s *Scanner) quoted(kind Kind) (Token, *Error) {
 	from := s.at + 1
 	for i := from; i < len(s.text); i++ {
@@ -292,8 +288,7 @@ func (s *Scanner) quoted(kind Kind) (Token, *Error) {
 	return Token{}, badSyntax(len(s.text), ReasonJSONEndsInString)
 }
 
-// escape checks the escape whose backslash is at offset i, and returns how many
-// bytes it has beside the backslash.
+// escape checks the escape sequence whose backslash is at offset i, and returns its length without the backslash.
 func (s *Scanner) escape(i int) (int, *Error) {
 	if i+1 >= len(s.text) {
 		return 0, badSyntax(len(s.text), ReasonJSONEndsInEscape)
@@ -329,7 +324,7 @@ func HexDigit(c byte) (digit byte, ok bool) {
 	return 0, false
 }
 
-// number reads a number, which starts here.
+// number reads the number at the current offset.
 func (s *Scanner) number() (Token, *Error) {
 	from, i := s.at, s.at
 	if s.text[i] == '-' {
@@ -364,7 +359,7 @@ func (s *Scanner) number() (Token, *Error) {
 	return Token{Kind: Number, From: from, To: i}, nil
 }
 
-// digits counts the digits from an offset on.
+// digits returns the number of consecutive digits starting at offset from.
 func (s *Scanner) digits(from int) int {
 	i := from
 	for i < len(s.text) && s.text[i] >= '0' && s.text[i] <= '9' {
@@ -380,7 +375,7 @@ func (s *Scanner) inNumber(at int, reason string) *Error {
 	return s.unexpected(at, reason)
 }
 
-// unexpected refuses the character at an offset: it and its code are the arguments.
+// unexpected returns an error for the character at an offset, with the character and its code point as arguments.
 func (s *Scanner) unexpected(at int, reason string) *Error {
 	c, _ := utf8.DecodeRuneInString(s.text[at:])
 	return badSyntax(at, reason, string(c), c)
@@ -414,8 +409,7 @@ func isWordByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '$'
 }
 
-// Unquote returns the characters of a string token. It allocates only if there
-// are escapes.
+// Unquote decodes the escapes in the text of a string token. It allocates only if there are escapes.
 func Unquote(text string) string {
 	first := strings.IndexByte(text, '\\')
 	if first < 0 {
@@ -450,8 +444,8 @@ func Unquote(text string) string {
 	return string(out)
 }
 
-// escapedRune reads what follows a \u, another escape included if the two are a
-// pair of surrogates. A surrogate alone is no character.
+// escapedRune decodes the hex digits after \u, plus a second escape if the two form a surrogate pair. An unpaired
+// surrogate yields utf8.RuneError.
 func escapedRune(text string) (r rune, n int) {
 	r = hexRune(text)
 	if r < 0xD800 || r > 0xDBFF || len(text) < 10 || text[4:6] != `\u` {
@@ -475,8 +469,8 @@ func hexRune(text string) (r rune) {
 	return r
 }
 
-// Position gives the line and the column, both from one, of an offset in a
-// text. Characters outside the basic plane count as two columns.
+// Position returns the 1-based line and column of an offset in a text. Characters outside the Basic Multilingual Plane
+// count as two columns.
 func Position(text string, offset int) (line, column int) {
 	line, column = 1, 1
 	for i, c := range text[:offset] {

@@ -11,8 +11,7 @@ const Version = 5
 // IsLegacy reports whether a policy that is set in a state version is a legacy policy.
 func IsLegacy(version uint32) bool { return version < Version }
 
-// Walk writes or reads in a snapshot whether the policy with that text is a legacy policy.
-// An empty text is no policy.
+// Walk encodes or decodes the snapshot flag that marks a policy as legacy. An empty text means no policy.
 func Walk(f *fields.Walk, text string, legacy bool) bool {
 	if text == "" {
 		return false
@@ -20,18 +19,18 @@ func Walk(f *fields.Walk, text string, legacy bool) bool {
 	return !f.Since(Version) || f.Bool(legacy)
 }
 
-// DenyVersion is the state version from which an explicit Deny in the policy of a queue or topic
-// stops targets, alarms and event source mappings. It spares one of these only while both it and the
-// policy predate Deny, which means that they were last written before this version.
+// DenyVersion is the state version from which an explicit Deny in a queue or topic policy stops targets, alarms and
+// event source mappings. Such a sender is exempt only while both the sender and the policy "predate Deny", meaning that
+// both were last written before this version.
 const DenyVersion = 6
 
 // PredatesDeny reports whether a state version is before DenyVersion.
 func PredatesDeny(version uint32) bool { return version < DenyVersion }
 
-// WalkPredatesDeny writes or reads in a snapshot whether the policy with that text was last set before DenyVersion.
+// WalkPredatesDeny encodes or decodes the snapshot flag that marks a policy as last set before DenyVersion.
 func WalkPredatesDeny(f *fields.Walk, text string, predates bool) bool {
 	return text != "" && (!f.Since(DenyVersion) || f.Bool(predates))
 }
 
-// WalkHonorsDeny writes or reads in a snapshot whether a target or alarm was last written at DenyVersion or later.
+// WalkHonorsDeny encodes or decodes the snapshot flag that marks a target or alarm as written since DenyVersion.
 func WalkHonorsDeny(f *fields.Walk, honors bool) bool { return f.Since(DenyVersion) && f.Bool(honors) }

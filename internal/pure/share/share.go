@@ -19,7 +19,7 @@ type Limit int
 
 const (
 	sharesPerLimit = 20
-	// OverallFactor times a limit is the most that all accounts together can use.
+	// OverallFactor is the multiple of a limit that all accounts together can use.
 	OverallFactor = 2
 )
 
@@ -38,7 +38,7 @@ func Count[T any](items []T, account func(T) string) Usage {
 	return u
 }
 
-// Add changes the usage of an account, and forgets an account that uses nothing.
+// Add adds n to an account's usage, and removes the account if its usage drops to zero.
 func (u Usage) Add(account string, n int) {
 	if u[account] += n; u[account] == 0 {
 		delete(u, account)
@@ -51,7 +51,7 @@ type remaining struct{ overall, pool int }
 func (l Limit) remaining(version uint32, u Usage) remaining {
 	r := remaining{overall: OverallFactor * int(l), pool: int(l) - l.Share()}
 	if version < Version {
-		r.overall = int(l) // which is used up no later than the pool
+		r.overall = int(l) // without shares, the limit bounds the total and runs out no later than the pool
 	}
 	for _, account := range slices.Sorted(maps.Keys(u)) {
 		r.overall -= u[account]
@@ -64,14 +64,14 @@ func (l Limit) free(r remaining, used int) int {
 	return max(0, min(r.overall, max(0, l.Share()-used)+max(0, r.pool)))
 }
 
-// Free returns how much an account can add. That is at least the limit minus the total usage, so
-// a caller that knows the total needs a Usage only beyond the limit.
+// Free returns how much an account can add. The result is at least the limit minus the total usage, so a caller that
+// knows the total needs to call Free only if the total would exceed the limit.
 func (l Limit) Free(version uint32, u Usage, account string) int {
 	return l.free(l.remaining(version, u), u[account])
 }
 
-// Exceeded is for a limit that drops old items instead of rejecting new ones. It reports whether
-// one must be dropped, and whether that must be of an account that uses more than its share.
+// Exceeded is for limits that drop old items instead of rejecting new ones. It reports whether an item must be dropped,
+// and whether that item must belong to an account that uses more than its share.
 func (l Limit) Exceeded(version uint32, u Usage) (exceeded, beyondShare bool) {
 	r := l.remaining(version, u)
 	exceeded = r.overall < 0 || r.pool < 0

@@ -1,4 +1,4 @@
-// Package sorted has an ordered collection of which a snapshot is cheap. It is pure.
+// Package sorted provides an ordered collection with cheap snapshots. It is pure.
 package sorted
 
 import (
@@ -7,16 +7,15 @@ import (
 	"sort"
 )
 
-// pageSize is the most items in one page, so a change moves a few KiB.
+// pageSize is the maximum number of items in a page, chosen so that a change moves only a few KiB.
 const pageSize = 256
 
-// List is a list in the order of compare: a B-tree of two levels. Freezing it
-// copies the directory of its pages; a page that a frozen copy refers to is copied
-// before it changes.
+// List is a two-level B-tree ordered by compare. Freeze copies only the page index. A page that is shared with a frozen
+// copy is copied on write.
 type List[T any] struct {
 	compare func(a, b T) int
-	pages   [][]T  // none is empty
-	frozen  []bool // of each page: a frozen copy refers to it
+	pages   [][]T  // no page is empty
+	frozen  []bool // per page: whether a frozen copy shares it
 	count   int
 }
 
@@ -26,8 +25,8 @@ func New[T any](compare func(a, b T) int) List[T] { return List[T]{compare: comp
 // Len returns the number of items.
 func (s *List[T]) Len() int { return s.count }
 
-// seek returns the place of the first item that is not less than v, and whether it
-// is equal. The index may be the length of the last page.
+// seek returns the page and index of the first item that is not less than v, and whether that item equals v. If there
+// is no such item, the index is the length of the last page.
 func (s *List[T]) seek(v T) (p, i int, found bool) {
 	if len(s.pages) == 0 {
 		return 0, 0, false
@@ -71,7 +70,7 @@ func (s *List[T]) First() (item T, ok bool) {
 	return s.pages[0][0], true
 }
 
-// Set puts v in, in place of the item that is equal to it if there is one.
+// Set inserts v, replacing an equal item if there is one.
 func (s *List[T]) Set(v T) {
 	if len(s.pages) == 0 {
 		s.pages, s.frozen = [][]T{{v}}, []bool{false}
@@ -89,7 +88,7 @@ func (s *List[T]) Set(v T) {
 		s.pages[p] = slices.Insert(s.pages[p], i, v)
 		return
 	}
-	if i == pageSize && p == len(s.pages)-1 { // what only grows fills its pages
+	if i == pageSize && p == len(s.pages)-1 { // appending starts a new page instead of splitting, so pages stay full
 		s.pages, s.frozen = append(s.pages, []T{v}), append(s.frozen, false)
 		return
 	}
@@ -116,14 +115,14 @@ func (s *List[T]) Append(v T) {
 	s.pages[p] = append(s.pages[p], v)
 }
 
-// Remove takes out the item that is equal to v, if there is one.
+// Remove removes the item that is equal to v, if there is one.
 func (s *List[T]) Remove(v T) {
 	if p, i, found := s.seek(v); found {
 		s.removeAt(p, i)
 	}
 }
 
-// RemoveFirst takes out and returns the least item. The list must not be empty.
+// RemoveFirst removes and returns the least item. The list must not be empty.
 func (s *List[T]) RemoveFirst() T {
 	item := s.pages[0][0]
 	s.removeAt(0, 0)
@@ -138,11 +137,11 @@ func (s *List[T]) removeAt(p, i int) {
 		s.pages, s.frozen = slices.Delete(s.pages, p, p+1), slices.Delete(s.frozen, p, p+1)
 		return
 	}
-	if page := s.pages[p]; len(page) < cap(page)/2 { // so that an item takes twice its size at most
+	if page := s.pages[p]; len(page) < cap(page)/2 { // shrink, so that at most half of the capacity is unused
 		s.pages[p] = append(make([]T, 0, len(page)*3/2), page...)
 	}
 	s.merge(p)
-	s.merge(p - 1) // or a list that is emptied from its front would keep a page for each item that stays
+	s.merge(p - 1) // otherwise removing from the front could leave one page per remaining item
 }
 
 // merge joins page p with the next when both are small.
@@ -156,7 +155,7 @@ func (s *List[T]) merge(p int) {
 	s.pages, s.frozen = slices.Delete(s.pages, p+1, p+2), slices.Delete(s.frozen, p+1, p+2)
 }
 
-// own makes sure that no frozen copy refers to a page that is about to change.
+// own copies page p if a frozen copy shares it, so that the page can be modified.
 func (s *List[T]) own(p int) {
 	if s.frozen[p] {
 		s.pages[p] = append(make([]T, 0, cap(s.pages[p])), s.pages[p]...)
@@ -164,8 +163,7 @@ func (s *List[T]) own(p int) {
 	}
 }
 
-// From yields the items that are not less than v, in order. The list must not
-// change meanwhile.
+// From yields the items that are not less than v, in order. The list must not change during the iteration.
 func (s *List[T]) From(v T) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		p, i, _ := s.seek(v)
@@ -190,7 +188,7 @@ func (s *List[T]) All(yield func(T) bool) {
 	}
 }
 
-// Freeze returns a copy that does not change any more.
+// Freeze returns a read-only copy that later changes to the list do not affect.
 func (s *List[T]) Freeze() List[T] {
 	for p := range s.frozen {
 		s.frozen[p] = true

@@ -2,21 +2,21 @@ package target
 
 // Sender is a resource on whose behalf a service sends to queues and topics: a rule, a schedule or an alarm.
 type Sender struct {
-	ARN string // whose service is the principal, as in events.amazonaws.com
-	// HonorsDeny says that it was last written at semantics.DenyVersion or later.
+	ARN string // the ARN's service determines the principal, such as events.amazonaws.com
+	// HonorsDeny is true if the resource was last written at semantics.DenyVersion or later.
 	HonorsDeny bool
 }
 
 // Sender returns the rule or schedule of a target.
 func (t *Target) Sender() Sender { return Sender{t.SourceARN, t.HonorsDeny} }
 
-// Denial says whether an explicit Deny stops a sender or an event source mapping.
+// Denial describes whether an explicit Deny stops a sender or an event source mapping.
 type Denial uint8
 
-// The denials.
+// The values of Denial.
 const (
 	NotDenied Denial = iota
-	Exempt           // a Deny matches, but access is open, or both the policy and what it denies predate semantics.DenyVersion
+	Exempt           // a Deny matches, but access is open, or both policy and sender predate semantics.DenyVersion
 	Denied
 )
 
@@ -28,8 +28,8 @@ func DenialOf(enforced, honorsDeny, policyPredatesDeny bool) Denial {
 	return Denied
 }
 
-// ExemptionText says, in a finding about a target, alarm or mapping, what must happen next for an Exempt
-// Deny to apply. upgraded says that the cluster's state version is semantics.DenyVersion or later.
+// ExemptionText explains why a Deny does not yet stop an Exempt target, alarm or mapping, and what the operator must do
+// to apply it. upgraded is true if the cluster's state version is semantics.DenyVersion or later.
 func ExemptionText(noun string, enforced, upgraded bool) string {
 	text := "The Deny does not stop the " + noun + " yet, because "
 	switch {

@@ -1,8 +1,8 @@
-// Package target defines the targets of EventBridge rules and schedules, as package sns and the
-// services that own them share them. It is pure.
+// Package target defines the targets of EventBridge rules and schedules. Package sns and the services that own the
+// targets share these types. It is pure.
 //
-// An event bus or schedule group is an internal topic of package sns, and a target is one of its
-// subscriptions. Package sns delivers, and the Owner keeps the configuration.
+// An event bus or schedule group is an internal topic of package sns, and a target is one of its subscriptions. Package
+// sns delivers, and the Owner keeps the configuration.
 package target
 
 import (
@@ -96,13 +96,13 @@ func ParseDestination(arn string) Destination {
 
 // Spec is what delivery needs to know about a target.
 type Spec struct {
-	ARN           string // of the destination
-	DeadLetterARN string // of a standard queue; empty: none
-	GroupID       string // MessageGroupId; empty: none
+	ARN           string // ARN of the destination
+	DeadLetterARN string // ARN of a standard queue; empty if none
+	GroupID       string // MessageGroupId; empty if none
 	MaxAgeSeconds int32  // MaximumEventAgeInSeconds, with the default filled in
 	MaxRetries    int16  // MaximumRetryAttempts, with the default filled in
 	CheckPolicy   bool   // a queue's policy must allow each delivery, as for a rule's target without RoleArn
-	// HonorsDeny is that of Sender. Apply sets it, so snapshots have it and commands do not.
+	// HonorsDeny is Sender.HonorsDeny. It is set when a command is applied, so snapshots have it and commands do not.
 	HonorsDeny bool
 }
 
@@ -120,7 +120,7 @@ func SpecFields(f *fields.Walk, s Spec) Spec {
 // Target is a subscription of an internal topic.
 type Target struct {
 	ID        ID
-	SourceARN string // of its rule or schedule
+	SourceARN string // ARN of the target's rule or schedule
 	Spec
 }
 

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// span holds every stride-th character from first to last. In a mapping, adding delta maps them.
+// span covers every stride-th character from first to last. In a case mapping, adding delta gives the mapped character.
 type span struct{ first, last, stride, delta rune }
 
 // table is a list of ascending spans that do not overlap.
@@ -25,7 +25,7 @@ func (t table) has(r rune) bool {
 	return ok
 }
 
-// convert maps r by a table whose first span holds all of its ASCII characters.
+// convert maps r using the table. The table's first span must hold all the ASCII characters that it maps.
 func (t table) convert(r rune) rune {
 	if r >= utf8.RuneSelf {
 		delta, _ := t.find(r)

@@ -1,7 +1,7 @@
 package usage
 
-// ShareError says that a request is throttled for what its own account holds, so that a retry alone
-// does not help. Its text is for the client.
+// ShareError reports that a request is throttled because its own account uses too much memory or disk, so a retry alone
+// does not help. Its text is meant for the client.
 type ShareError struct {
 	Class    Class  // Definitions or Unfinished
 	Resource string // "memory" or "disk"
@@ -16,11 +16,11 @@ func (e ShareError) Error() string {
 		". Delete some of them before you retry. Run holdfast doctor for details."
 }
 
-// Holder is an account that is throttled for what it holds of one class. Its sizes are in bytes of the resource.
+// Holder is an account that is throttled for its usage of one Class. Sizes are in bytes of Resource.
 type Holder struct {
-	Item            // the account's largest kind of that class
+	Item            // the account's largest Item in that class
 	Resource string // "memory" or "disk"
-	// Bytes is what the account holds of the class, and Total what all accounts hold.
+	// Bytes is the account's usage of the class, and Total is the usage of all accounts.
 	Bytes, Total int64
 	// The account is throttled while Bytes is above Share, and Total is at least Threshold.
 	Share, Threshold int64

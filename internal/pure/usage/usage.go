@@ -13,17 +13,17 @@ import (
 	"strings"
 )
 
-// Class says what frees the space that a kind holds.
+// Class groups kinds of stored data by how their space is freed.
 type Class uint8
 
 // The classes.
 const (
-	// Definitions stay until their account deletes them. While an account has one, it cannot be deleted.
+	// Definitions stay until their account deletes them. An account that has definitions cannot be deleted.
 	Definitions Class = iota
 	// Messages stay until they are consumed, delivered or expired. They count against storage quotas.
 	Messages
-	// Unfinished is accepted work that the broker finishes by itself, so it must never wait for the
-	// space that it holds.
+	// Unfinished is accepted work that the broker finishes by itself. Finishing frees its space, so the work must never
+	// wait for that space.
 	Unfinished
 	// Records are bookkeeping, which expires or has a limit of its own.
 	Records
@@ -33,19 +33,19 @@ const (
 
 // Kind is one sort of thing that a service stores. Kinds are compared by address.
 type Kind struct {
-	Name  string // in the plural, as users know it
+	Name  string // plural, user-facing name
 	Class Class
-	// Itemized says that exports and the report of a backup have records or fields for the kind.
-	// They list all other kinds by name and count.
+	// Itemized is true if exports and backup reports have dedicated records or fields for the kind. They list all other
+	// kinds only by name and count.
 	Itemized bool
 }
 
-// Amount is how much is held.
+// Amount is a quantity of stored items and the space that they use.
 type Amount struct {
-	Count  int // is exact, and equal on all replicas
-	Memory int // is an estimate in bytes, without the bodies in the body store
+	Count  int // exact, and equal on all replicas
+	Memory int // estimated bytes, excluding the bodies in the body store
 	Bodies int // references to the body store; several can share a body
-	// BodyBytes is the size of those bodies whose size the state knows.
+	// BodyBytes is the total size of the referenced bodies whose size the state records.
 	BodyBytes int
 }
 
@@ -88,10 +88,10 @@ type Item struct {
 	Amount
 }
 
-// Ledger is what one service holds. The zero value is empty. Only Add and Change modify it.
+// Ledger tracks one service's usage by account and kind. The zero value is empty. Only Add and Change modify it.
 type Ledger struct {
-	// accounts has each account's items, sorted by the name of their kind. An item that drops to
-	// zero stays while the account has others, so that the path of a message does not allocate.
+	// accounts has each account's items, sorted by kind name. An item that drops to zero stays while the account has
+	// other items, so that sending and deleting messages does not allocate.
 	accounts map[string][]Item
 	total    Totals
 }
@@ -151,7 +151,7 @@ func (l *Ledger) OfClass(account string, class Class) (sum Amount) {
 // Total returns what all accounts hold.
 func (l *Ledger) Total() Totals { return l.total }
 
-// Items yields all that is held, sorted by account and by the name of the kind.
+// Items yields all nonzero items, sorted by account and kind name.
 func (l *Ledger) Items() iter.Seq[Item] {
 	return func(yield func(Item) bool) {
 		for _, account := range slices.Sorted(maps.Keys(l.accounts)) {
@@ -182,10 +182,10 @@ func Others(items iter.Seq[Item]) []Item {
 	return slices.DeleteFunc(ByKind(items), func(sum Item) bool { return sum.Count == 0 || sum.Kind.Itemized || sum.Kind.Class == Records })
 }
 
-// Excess tells by how many messages a storage quota is exceeded. It is 0 or less if it is not.
+// Excess reports by how many messages a storage quota is exceeded. A result of 0 or less means within the quota.
 type Excess interface {
 	AccountExcess(account string) int
-	// QueueExcess is the larger excess of a queue's own quota and of that of its account.
+	// QueueExcess returns the excess over the queue's quota or over its account's quota, whichever is larger.
 	QueueExcess(account, queue string) int
 }
 
@@ -195,8 +195,8 @@ func TagMemory(key, value string) int {
 	return overhead + len(key) + len(value)
 }
 
-// PolicyMemory estimates the bytes that the text of a policy and its parsed form take. Each element of
-// a list is parsed into a structure of its own, so many short ones take ten times their text.
+// PolicyMemory estimates the bytes that a policy's text and parsed form take. Each list element is parsed into its own
+// structure, so many short elements take ten times the size of their text.
 func PolicyMemory(text string) int {
 	const copies, element = 2, 48
 	return copies*len(text) + element*strings.Count(text, ",")

@@ -9,9 +9,9 @@ import (
 
 // A State may implement the interfaces in this file to take part in operations on the whole cluster.
 
-// AccountCleaner is a State that keeps something about an account after its resources are gone.
+// AccountCleaner is a State that keeps data about an account after the account's resources are gone.
 type AccountCleaner interface {
-	// CleanAccount removes it, in the entry that deletes the account. A later account can have the same ID.
+	// CleanAccount removes the account's data, in the entry that deletes the account. The ID may be reused later.
 	CleanAccount(account string)
 }
 
@@ -29,12 +29,12 @@ type Enforcer interface {
 	State
 	// Unauthorized returns the resources that must stop if access is enforced. It must change nothing.
 	Unauthorized(ownAccount string) []ResourceID
-	// Disable stops one of them, in the entry that enforces access.
+	// Disable stops a resource returned by Unauthorized, in the log entry that turns on enforcement.
 	Disable(e Entry, id ResourceID)
 }
 
-// Updater is a State with commands that replace a definition. Such a command is not throttled for its
-// account's share of a resource, unless it takes more of that resource.
+// Updater is a State with commands that replace a definition. Such a command is not throttled for exceeding the
+// account's share of memory or disk, unless the command increases that usage.
 type Updater interface {
 	// Growth returns what a command of any service would add to the ledger, which may be negative. It
 	// reports false unless the command updates one of the State's definitions. It must change nothing.

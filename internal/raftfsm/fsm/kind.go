@@ -7,13 +7,13 @@ import "holdfast.internal/pure/fields"
 type Kind struct {
 	Number  byte
 	Name    string
-	Version uint32 // the state version that introduced it, if that is later than its service's
+	Version uint32 // state version that introduced the kind, if later than Service.Since
 	Zero    any    // a value of the type
 	Write   func(*fields.Walk, any)
 	Read    func(*fields.Walk) any
 }
 
-// KindOf returns the kind of T, whose fields walk describes.
+// KindOf returns the Kind of T. walk encodes and decodes the fields of T.
 func KindOf[T any](number byte, name string, walk func(*fields.Walk, T) T) Kind {
 	var zero T
 	return Kind{

@@ -1,8 +1,8 @@
-// Package fsm defines what a service supplies to the replicated state machine, package raftfsm.
-// It is pure, so a service's own pure package can implement it.
+// Package fsm defines what a service supplies to the replicated state machine, package raftfsm. It is pure, so a
+// service's own pure package can implement it.
 //
-// The machine checks preconditions, deduplicates retries, isolates panics, gates on the state
-// version and frames snapshots. A service only decides, and must do so identically on every replica.
+// Package raftfsm checks preconditions, deduplicates retries, isolates panics, gates on the state version and frames
+// snapshots. A service supplies only its own logic, which must behave identically on every replica.
 package fsm
 
 import (
@@ -36,19 +36,19 @@ type Service struct {
 	Restore  func(section []byte, version uint32) (State, error) // the inverse of Snapshot.Encode
 }
 
-// CommandInfo is what the machine needs to know about a command without applying it.
+// CommandInfo is what raftfsm needs to know about a command without applying it.
 type CommandInfo struct {
-	Resource ResourceID // that the command names, if Name is not empty
-	Bodies   int        // how many travel with it
-	Since    uint32     // the state version that its contents need, if that is later than its kind's
-	Read     bool       // it changes nothing, and is served by State.Read instead of the log
-	Grows    bool       // it makes the state larger, so backpressure applies
-	Creates  bool       // it does so only if Resource does not exist, which it then Defines
-	// Accepted says that a command that Grows continues acknowledged work. That can free what it
-	// would wait for, so it is held back later than new work. Only a leader's worker may propose it.
+	Resource ResourceID // the resource that the command names; Name is empty if none
+	Bodies   int        // number of bodies that accompany the command
+	Since    uint32     // state version that the command's contents need, if later than Kind.Version
+	Read     bool       // the command changes nothing, and is served by State.Read instead of the log
+	Grows    bool       // the command makes the state larger, so backpressure applies
+	Creates  bool       // the command grows the state only if Resource does not exist; creating it counts for Defines
+	// Accepted marks a Grows command that continues acknowledged work. Such work can free the space that it would wait
+	// for, so it is throttled later than new work. Only a leader's worker may propose it.
 	Accepted bool
-	// Defines is the account to whose usage.Definitions it adds, and Defers the one to whose
-	// usage.Unfinished it may add. An account that holds much of either is throttled before the others.
+	// Defines is the account whose usage.Definitions the command increases, and Defers the account whose
+	// usage.Unfinished it may increase. An account with high usage of either is throttled before other accounts.
 	Defines, Defers string
 }
 
@@ -58,18 +58,18 @@ type State interface {
 	// Apply executes a command. The bodies alias the log entry. Here and in Read, a result or error
 	// that no Kind can encode counts as a panic.
 	Apply(e Entry, command any, bodies [][]byte) (result any, err error)
-	// Read serves a read. It may also serve a command whose resource does not exist, with the
-	// outcome that Apply would give. For all others it returns ErrNeedsLog.
+	// Read serves a read-only command. It may also serve a command whose resource does not exist, with the outcome that
+	// Apply would give. For all other commands it returns ErrNeedsLog.
 	Read(now clustertime.Time, command any) (result any, err error)
-	// Tick does a bounded amount of the work that is due. It is also called when none is.
+	// Tick does a bounded amount of the work that is due. It is also called when no work is due.
 	Tick(e Entry)
 	// NextTick returns when work is next due, or false if there is none.
 	NextTick() (clustertime.Time, bool)
 	// Recover is called after a panic in Apply or, with a nil command, in Tick. It takes the
 	// resource that may be inconsistent out of service, and returns it, so that ticks can continue.
 	Recover(e Entry, command any, bodies [][]byte) ResourceID
-	// Resource looks up a resource of one of the service's types. The machine caches those
-	// that exist until Entry.Invalidate.
+	// Resource looks up a resource of one of the service's types. raftfsm caches existing resources until
+	// Entry.Invalidate is called.
 	Resource(scope arns.Scope, id ResourceID) Resource
 	// Usage returns the ledger of all that the state holds. It is called after every batch of
 	// entries, so the state keeps it up to date instead of computing it.
@@ -110,16 +110,16 @@ type Entry interface {
 	// Apply executes another service's command as part of this entry, without authorization.
 	// A panic in it is that service's, and is returned as its PanicError. The bodies must not change afterward.
 	Apply(command any, bodies ...[]byte) (result any, err error)
-	// Denies reports whether the policy of a queue or topic explicitly denies a sender. A service must
-	// ask before it sends with Apply. Package sns asks for the targets of internal topics.
+	// Denies reports whether the policy of a queue or topic explicitly denies a sender. A service must call it before
+	// sending with Apply. For the targets of internal topics, package sns makes the call.
 	Denies(from target.Sender, to ResourceID) bool
-	// DenialSteps is a running total of the work of those decisions, in units of sns.MaxSteps. Only a
-	// difference within one entry is the same on all replicas.
+	// DenialSteps returns a running total of the work done by Denies, in the unit of sns.MaxSteps. Only the difference
+	// between two calls within one entry is the same on all replicas.
 	DenialSteps() int
 	// Store keeps a body, which must not change afterward, and returns its number.
 	Store(body []byte) uint64
-	// Emit hands an event, which must not change afterward, to the node's raftfsm.Observer. It is no
-	// part of the state, and is dropped if the command fails.
+	// Emit passes an event, which must not change afterward, to the node's raftfsm.Observer. The event is not part of
+	// the state, and is dropped if the command fails.
 	Emit(event any)
 	// Invalidate must be called before a resource is deleted, or its policy or tags change.
 	// Otherwise requests are authorized against the old resource, and fail their preconditions.

@@ -7,12 +7,12 @@ type Cause uint8
 const (
 	Expired       Cause = iota // the retention period ended
 	DamagedBody                // no member can read the body
-	Undeliverable              // a delivery failed for good, and no dead-letter queue took it
+	Undeliverable              // a delivery failed permanently, and no dead-letter queue accepted it
 	DamagedTopic               // a panic closed the topic while the delivery was pending
 	ReplaySkipped              // a replay could not read the archived message
 	Deduplicated               // the subscribed FIFO queue had seen the deduplication ID
 	Unsubscribed               // the subscription or topic was deleted while the delivery was pending
-	SMSNotSent                 // Holdfast sends no text messages
+	SMSNotSent                 // Holdfast does not send SMS messages
 	NoSuchBus                  // PutEvents named an event bus that does not exist
 
 	causeCount
@@ -24,7 +24,7 @@ var causeNames = [causeCount]string{
 	NoSuchBus: "no-such-bus",
 }
 
-// String is the name in metrics and in GET /status.
+// String returns the name used in metrics and in GET /status.
 func (c Cause) String() string { return causeNames[c] }
 
 // IsLoss reports whether the drop counts as a lost message. The other causes follow from a

@@ -5,8 +5,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Estimate derives totals from the counters of the queues and topics that exist. It stands in
-// for a Ledger before Version, and provides the first totals of one.
+// Estimate derives totals from the counters of the existing queues and topics. It replaces the Ledger in state versions
+// before Version, and provides a new Ledger's initial totals.
 func Estimate(now sqs.Time, queues *sqs.State, topics *sns.State) (t Totals) {
 	sums := queues.Totals(now)
 	t[Expired], t[DamagedBody] = sums.Expired, sums.Lost

@@ -48,7 +48,7 @@ func dropsOf(e sns.Event) (cause Cause, count int) {
 		return NoSuchBus, e.Jobs
 	case sns.TextLogged:
 		return SMSNotSent, 1
-	case sns.DeliveryRedriven, sns.ConfirmationFailed, sns.StatusLogged, sns.PublishWithheld: // no message is gone
+	case sns.DeliveryRedriven, sns.ConfirmationFailed, sns.StatusLogged, sns.PublishWithheld: // these events drop no message
 	}
 	return 0, 0
 }

@@ -19,13 +19,13 @@ const (
 	// Window is how long a Record outlives its last drop.
 	Window = time.Hour
 
-	// maxRecords bounds the records, which outlive their queues and topics. Drops that would
-	// need another one are only added to the totals.
+	// maxRecords bounds the number of records, which outlive their queues and topics. At the limit, a drop that would
+	// need a new record is only added to the totals.
 	maxRecords = 100_000
 	pruneEvery = time.Minute
 )
 
-// Key identifies a Record. The cause tells whether the name is that of a queue or a topic.
+// Key identifies a Record. Cause determines whether Name is a queue name or a topic name.
 type Key struct {
 	Cause         Cause
 	Account, Name string
@@ -47,7 +47,7 @@ type Record struct {
 type Delivery struct {
 	Subscription           sns.SubscriptionID
 	Outcome, DeadLettering sns.Outcome
-	SourceARN              string // from sourceVersion on
+	SourceARN              string // empty in state versions before sourceVersion
 }
 
 func (r *Record) current(now sqs.Time) bool { return now < r.Last.Add(Window) }

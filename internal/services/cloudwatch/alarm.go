@@ -27,7 +27,7 @@ const (
 	MaxTags = 50
 	// MaxActions is the number of actions that an alarm can have for each state.
 	MaxActions = 5
-	// MaxConfigSize is the largest Config.Size.
+	// MaxConfigSize is the limit on Config.Size, in bytes.
 	MaxConfigSize = 32 << 10
 )
 
@@ -87,7 +87,7 @@ type Config struct {
 	// The actions are ARNs of topics in the alarm's account and region.
 	OKActions, AlarmActions, InsufficientDataActions []string
 
-	// An alarm watches either one statistic, or the one query of Metrics that returns data.
+	// An alarm watches either Stat or the single query in Metrics that has ReturnData set.
 	Stat    metricdata.MetricStat
 	Metrics []metricdata.Query
 
@@ -145,16 +145,16 @@ type Alarm struct {
 	Tags   []policy.Tag // sorted by key
 	Status Status
 
-	// Revision is new after every change of Config or Status. No two alarms ever have the same, so
-	// it also tells an alarm from a deleted one of the same name.
+	// Revision changes whenever Config or Status does. Revisions are unique across all alarms, so they also distinguish
+	// an alarm from a deleted alarm of the same name.
 	Revision      uint64
 	ConfigUpdated clustertime.Time
 	StateUpdated  clustertime.Time
-	WindowEnd     clustertime.Time // of the last transition that an evaluation caused, or 0
+	WindowEnd     clustertime.Time // end of the evaluation window of the last transition caused by an evaluation, or 0
 	HonorsDeny    bool             // see target.Sender
 }
 
-// Sender returns the alarm as the policies of its topics see it.
+// Sender returns the alarm's identity for evaluating the policies of its topics.
 func (a *Alarm) Sender(scope arns.Scope) target.Sender {
 	return target.Sender{ARN: a.ARN(scope), HonorsDeny: a.HonorsDeny}
 }

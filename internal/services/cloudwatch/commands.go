@@ -14,15 +14,15 @@ type (
 	PutAlarm struct {
 		Key
 		Config Config
-		Tags   []policy.Tag // of a new alarm
-		Reason string       // for the initial state of a new alarm
+		Tags   []policy.Tag // used only if the alarm is new
+		Reason string       // reason for the initial state of a new alarm
 	}
-	// DeleteAlarms deletes those of the alarms that exist. Their history remains.
+	// DeleteAlarms deletes the named alarms, ignoring unknown names. Their history remains.
 	DeleteAlarms struct {
 		Account string
 		Names   []string
 	}
-	// SetActionsEnabled enables or disables the actions of those of the alarms that exist.
+	// SetActionsEnabled enables or disables the actions of the named alarms, ignoring unknown names.
 	SetActionsEnabled struct {
 		Account string
 		Names   []string

@@ -24,16 +24,16 @@ type PutMetricData struct {
 	Retention time.Duration // how long its series count against MaxSeries
 }
 
-// series counts against MaxSeries until it expires.
+// series is a custom metric with one unit. It counts against MaxSeries until it expires.
 type series struct {
-	id      [sha256.Size]byte // of the account, metric and unit, which can be kilobytes long
+	id      [sha256.Size]byte // hash of the account, metric and unit, which can be kilobytes long
 	expires clustertime.Time
-	account string // empty if it was last used before share.Version
+	account string // empty if the series was last used before share.Version
 }
 
 func (s series) compare(other series) int { return bytes.Compare(s.id[:], other.id[:]) }
 
-// putMetricData removes expired series only to make space, so that they need no ticks.
+// putMetricData applies c. It removes expired series only when it needs space, so expiry needs no ticks.
 func (s *State) putMetricData(e fsm.Entry, c PutMetricData) error {
 	used := c.series(e)
 	if !fits(e.Version(), s.series, used) {

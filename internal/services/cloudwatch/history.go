@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// Beyond any of these limits, the oldest items are dropped, but those within an account's share last.
+// Limits of the history. The oldest items are dropped first, preferring accounts that exceed their share.
 const (
 	maxHistoryItems      share.Limit = 10_000
 	maxHistorySize       share.Limit = 16 << 20 // bytes of text
@@ -52,11 +52,11 @@ func (e Event) Type() HistoryType {
 // HistoryItem is one event of an alarm.
 type HistoryItem struct {
 	Key
-	Sequence uint64 // ascending in the cluster, from 1
+	Sequence uint64 // increases across the whole cluster, starting at 1
 	Time     clustertime.Time
 	Event    Event
-	Old, New Status // of a StateUpdate
-	Action   string // the ARN of an Action
+	Old, New Status // set for type StateUpdate
+	Action   string // the action's ARN, for type Action
 	Failure  string // the SNS error code of ActionFailed
 }
 
@@ -70,12 +70,12 @@ type history struct {
 	counts                     map[Key]int
 	size                       int
 	accountItems, accountSizes share.Usage
-	ledger                     *usage.Ledger // of the State
+	ledger                     *usage.Ledger // the State's usage ledger
 }
 
 func (h *history) add(version uint32, item HistoryItem) {
 	item.Sequence = 1
-	if n := len(h.items); n > 0 { // no limit drops the newest item
+	if n := len(h.items); n > 0 { // the newest item is never dropped, so sequence numbers never repeat
 		item.Sequence = h.items[n-1].Sequence + 1
 	}
 	h.append(&item)
@@ -90,7 +90,7 @@ func (h *history) add(version uint32, item HistoryItem) {
 	}
 }
 
-// trim drops old items until the usage, which drop updates, is within the limit.
+// trim drops old items until used is within the limit. Each drop updates used.
 func (h *history) trim(version uint32, limit share.Limit, used share.Usage) {
 	for len(h.items) > 1 {
 		exceeded, beyondShare := limit.Exceeded(version, used)
@@ -114,7 +114,7 @@ func (h *history) append(item *HistoryItem) {
 	h.accountSizes.Add(item.Account, item.size())
 }
 
-// drop removes an item by moving the older ones, of which there are usually few or none.
+// drop removes item i by shifting the older items, of which there are usually few or none.
 func (h *history) drop(i int) {
 	item := h.items[i]
 	copy(h.items[1:], h.items[:i])
