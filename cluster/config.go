@@ -136,7 +136,7 @@ func (c Config) withDefaults() (Config, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.Now == nil {
-		c.Now = time.Now //nolint:forbidigo // the one place where the wall clock comes in
+		c.Now = time.Now //nolint:forbidigo // the default of the injected wall clock
 	}
 	if c.Elapsed == nil {
 		c.Elapsed = clock.NewSteady().Elapsed

@@ -282,7 +282,7 @@ func (c *groupCommitter) pack(batch []*proposal) []byte {
 
 // respond waits for the entry of a batch to be applied, and passes each outcome to its caller.
 //
-//nolint:forbidigo // the time of a commit sets a timer, so it is taken on the clock of timers
+//nolint:forbidigo // the commit latency sets a timer, so it must come from the timers' clock
 func (c *groupCommitter) respond(batch []*proposal, future raft.ApplyFuture) {
 	proposed := time.Now()
 	err := future.Error()

@@ -117,7 +117,7 @@ func (c Config) withDefaults() Config {
 		c.MaxConnections = 100_000
 	}
 	if c.Now == nil {
-		c.Now = time.Now //nolint:forbidigo // the one place where the clock comes in
+		c.Now = time.Now //nolint:forbidigo // the default of the injected clock
 	}
 	if c.NewID == nil {
 		c.NewID = wire.RandomUUID
@@ -294,7 +294,7 @@ func (s *Server) exchange(ctx *fasthttp.RequestCtx) {
 	lease.Release()
 	// Give the response its own write deadline. Otherwise the HTTP server delays the response until it has also served
 	// the next pipelined request, which may be a long poll.
-	_ = ctx.SetWriteDeadline(time.Now().Add(s.config.WriteTimeout)) //nolint:forbidigo // sockets go by the real clock
+	_ = ctx.SetWriteDeadline(time.Now().Add(s.config.WriteTimeout)) //nolint:forbidigo // sockets use the system clock
 }
 
 // connectionChanged is the ConnState hook of the HTTP server.

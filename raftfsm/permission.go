@@ -12,7 +12,7 @@ type permissions struct{ *policy.Cache }
 // followPolicy parses a queue's policy as soon as a command changes it. Otherwise a publish to many queues would parse
 // all their policies, which takes several times as long as delivering the copies.
 func (m *Machine) followPolicy(index uint64, c sqs.Command) {
-	switch c.(type) { //nolint:gochecksumtype // the others leave policies as they are
+	switch c.(type) { //nolint:gochecksumtype // other commands change no policy
 	case sqs.CreateQueue, sqs.SetQueueAttributes, sqs.ReplacePolicy, sqs.DeleteQueue:
 		text, _ := m.state.queues.Policy(c.Target())
 		m.cachePolicy(index, c.Target(), text)

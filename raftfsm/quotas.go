@@ -17,7 +17,7 @@ func (m *Machine) quotas(account string) iam.Quotas {
 // momentFor returns m.moment() with the account quota that applies to c.
 func (m *Machine) momentFor(c sqs.Command) sqs.Moment {
 	at := m.moment()
-	switch c.(type) { //nolint:gochecksumtype // no quota applies to the others
+	switch c.(type) { //nolint:gochecksumtype // no quota applies to other commands
 	case sqs.CreateQueue:
 		at.MaxQueues = m.quotas(c.Target().Account).Queues
 	case sqs.SendMessageBatch, sqs.SendAttempt:

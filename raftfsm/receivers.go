@@ -14,7 +14,7 @@ type receivers struct{ counts sync.Map } // sns.TopicKey to int
 
 // follow updates the count of the topic that a successful command affected.
 func (r *receivers) follow(topics *sns.State, c sns.Command, result Result) {
-	switch c.(type) { //nolint:gochecksumtype // the others leave the numbers as they are
+	switch c.(type) { //nolint:gochecksumtype // other commands change no count
 	case sns.Subscribe, sns.Unsubscribe, sns.UnsubscribeByLink, sns.DeleteTopic, sns.PutTarget, sns.RemoveTarget, sns.DeleteInternalTopic:
 		r.note(topics, c.Target())
 	case sns.ConfirmSubscription:

@@ -123,7 +123,7 @@ func (k *SigningKey) sign(text []byte, version byte) ([]byte, error) {
 		digest := sha256.Sum256(text)
 		hash, sum = crypto.SHA256, digest[:]
 	} else {
-		digest := sha1.Sum(text) //nolint:gosec // see above
+		digest := sha1.Sum(text) //nolint:gosec // SignatureVersion 1 is defined with SHA-1
 		hash, sum = crypto.SHA1, digest[:]
 	}
 	signature, err := rsa.SignPKCS1v15(nil, k.signer, hash, sum) // PKCS #1 v1.5 signatures are deterministic

@@ -85,7 +85,7 @@ func (s *State) Concerned(c Command) TopicKey {
 	if _, ok := c.(ReportAttempts); ok {
 		return s.working
 	}
-	switch c.(type) { //nolint:gochecksumtype // the others publish nothing nested
+	switch c.(type) { //nolint:gochecksumtype // other commands publish nothing nested
 	case PublishEvents, DeliverToTargets, RedriveStep:
 		return cmp.Or(s.working, c.Target())
 	}

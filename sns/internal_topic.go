@@ -28,7 +28,7 @@ func (t *topic) isInternal() bool { return t.group.Service != "" }
 
 // worksOnTargets reports whether c can act on an internal topic. Other commands treat such a topic as nonexistent.
 func worksOnTargets(c Command) bool {
-	switch c.(type) { //nolint:gochecksumtype // the others belong to the SNS API
+	switch c.(type) { //nolint:gochecksumtype // other commands belong to the SNS API
 	case PublishEvents, DeliverToTargets, PutTarget, RemoveTarget, DeleteInternalTopic,
 		RetryJob, RetryJobs, DropJob, PauseSubscription, StartRedrive, StartTargetRedrive, StopRedrive, RedriveStep:
 		return true

@@ -43,7 +43,7 @@ func (c ListQueues) apply(s *State, _ Moment) (Result, []Event, *Error) {
 }
 
 // GetQueueUrl checks that a queue exists.
-type GetQueueUrl struct{ Queue QueueKey } //nolint:revive // the action's own name
+type GetQueueUrl struct{ Queue QueueKey } //nolint:revive // the name of the AWS action
 
 // Target implements Command.
 func (c GetQueueUrl) Target() QueueKey { return c.Queue }

@@ -104,13 +104,13 @@ func (a *ahead) extend(from int64) {
 func writeZeros(path string, from, to int64) (full bool, err error) {
 	f, err := os.OpenFile(path, os.O_WRONLY, filePermissions)
 	if err != nil {
-		return true, nil //nolint:nilerr // nothing was written, and records need no zeros
+		return true, nil //nolint:nilerr // nothing was written, and preallocation is optional
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	for from < to {
 		n, err := f.WriteAt(zeros[:min(int64(len(zeros)), to-from)], from)
 		if err != nil {
-			return true, nil //nolint:nilerr // the next record meets what is not about room
+			return true, nil //nolint:nilerr // an error other than a full disk recurs at the next append
 		}
 		from += int64(n)
 	}

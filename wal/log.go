@@ -112,7 +112,7 @@ func (o LogOptions) withDefaults() LogOptions {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.Now == nil {
-		o.Now = time.Now //nolint:forbidigo // the default of the injected clock; it decides nothing
+		o.Now = time.Now //nolint:forbidigo // the default of the injected clock
 	}
 	if o.files == nil {
 		o.files = osFiles{}

@@ -34,7 +34,7 @@ func readFooter(path string) (footer [segmentFooter]byte) {
 	if err != nil {
 		return footer
 	}
-	defer f.Close() //nolint:errcheck // only read
+	defer f.Close() //nolint:errcheck // read-only
 	if _, err := f.Seek(-segmentFooter, io.SeekEnd); err == nil {
 		_, _ = io.ReadFull(f, footer[:]) // a partial footer fails its checksum
 	}

@@ -48,7 +48,7 @@ func (o SegmentOptions) withDefaults() SegmentOptions {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.Now == nil {
-		o.Now = time.Now //nolint:forbidigo // the default of the injected clock; it decides nothing
+		o.Now = time.Now //nolint:forbidigo // the default of the injected clock
 	}
 	if o.Pause == nil {
 		o.Pause = time.Sleep

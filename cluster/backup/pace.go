@@ -15,7 +15,7 @@ const (
 
 // paced calls work, and then sleeps for twice as long as the call took, up to maxRest.
 //
-//nolint:forbidigo // it times the disk, which no clock of a test runs
+//nolint:forbidigo // measures real disk time, which a fake clock cannot
 func paced(work func() (int, error)) (int, error) {
 	began := time.Now()
 	n, err := work()
@@ -35,7 +35,7 @@ func (r *pacedReader) Read(p []byte) (int, error) {
 	if len(r.unread) == 0 && r.err == nil {
 		var n int
 		n, r.err = paced(func() (int, error) { return io.ReadFull(r.r, r.piece[:]) })
-		if r.unread = r.piece[:n]; r.err == io.ErrUnexpectedEOF { //nolint:errorlint // that of ReadFull: the last piece
+		if r.unread = r.piece[:n]; r.err == io.ErrUnexpectedEOF { //nolint:errorlint // ReadFull returns it unwrapped for the last piece
 			r.err = io.EOF
 		}
 	}

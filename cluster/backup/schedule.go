@@ -114,7 +114,7 @@ func (s *Schedule) save(ctx context.Context, path string) (Header, error) {
 	if err != nil {
 		return Header{}, err
 	}
-	defer stream.Close() //nolint:errcheck // only read
+	defer stream.Close() //nolint:errcheck // read-only
 	r, err := NewReader(stream)
 	if err != nil {
 		return Header{}, err

@@ -30,7 +30,7 @@ func (s *server) postAWS(w http.ResponseWriter, r *http.Request) {
 		s.fail(w, err)
 		return
 	}
-	defer response.Body.Close()  //nolint:errcheck // it is in memory
+	defer response.Body.Close()  //nolint:errcheck // an in-memory reader
 	requestOf(r).recorded = true // the API has already written an audit event
 	maps.Copy(w.Header(), response.Header)
 	w.WriteHeader(response.StatusCode)

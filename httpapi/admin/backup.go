@@ -17,7 +17,7 @@ func (s *server) postBackup(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, http.StatusServiceUnavailable, err.Error())
 		return
 	}
-	defer stream.Close() //nolint:errcheck // only read
+	defer stream.Close() //nolint:errcheck // read-only
 	w.Header().Set("Content-Type", "application/octet-stream")
 	sent, err := io.Copy(w, stream)
 	if err != nil {

@@ -26,7 +26,7 @@ func (s *server) postDrain(w http.ResponseWriter, r *http.Request) {
 		s.respond(w, drained)
 		return
 	}
-	defer conn.Close() //nolint:errcheck // nobody is left to tell
+	defer conn.Close() //nolint:errcheck // the response is over, so an error cannot be reported
 	_, _ = io.WriteString(conn, "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n")
 	s.write(conn, drained)
 	<-stopped

@@ -69,7 +69,7 @@ func New(out io.Writer, c Config) *Log {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.Now == nil {
-		c.Now = time.Now //nolint:forbidigo // the one place where the clock comes in
+		c.Now = time.Now //nolint:forbidigo // the default of the injected clock
 	}
 	l := &Log{config: c, out: out, wake: make(chan struct{}, 1), closing: make(chan struct{}), closed: make(chan struct{})}
 	go l.run()

@@ -68,7 +68,7 @@ func (s *stage) verify(e tree, version string) {
 	if err != nil {
 		s.Fatal(err)
 	}
-	v1, v2 := sha1.Sum([]byte(text.String())), sha256.Sum256([]byte(text.String())) //nolint:gosec // see above
+	v1, v2 := sha1.Sum([]byte(text.String())), sha256.Sum256([]byte(text.String())) //nolint:gosec // SignatureVersion 1 is defined with SHA-1
 	hash, digest := crypto.SHA1, v1[:]
 	if version == "2" {
 		hash, digest = crypto.SHA256, v2[:]

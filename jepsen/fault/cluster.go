@@ -151,7 +151,7 @@ func peerAddresses(ctx context.Context, network *Network, port int) ([]string, e
 		if err != nil {
 			return nil, fmt.Errorf("choose peer address: %w", err)
 		}
-		defer l.Close() //nolint:errcheck // open until all are chosen, so that the ports differ
+		defer l.Close() //nolint:errcheck // stays open until all ports are chosen, so that they differ
 		addresses = append(addresses, l.Addr().String())
 	}
 	return addresses, nil

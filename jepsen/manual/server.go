@@ -77,7 +77,7 @@ func (s *Server) AwaitReady() {
 		if err != nil {
 			return false
 		}
-		defer response.Body.Close() //nolint:errcheck // only read
+		defer response.Body.Close() //nolint:errcheck // read-only
 		var status struct{ Ready bool }
 		return json.NewDecoder(response.Body).Decode(&status) == nil && status.Ready
 	})

@@ -100,7 +100,7 @@ func (p *pkg) build(work string, drawn []*mutant) (string, error) {
 	if err := os.WriteFile(listPath, list, 0o600); err != nil {
 		return "", fmt.Errorf("write overlay: %w", err)
 	}
-	c := exec.Command("go", "test", "-c", "-vet=off", "-overlay", listPath, "-o", binary, "./"+filepath.Clean(p.dir)) //nolint:gosec // its own files
+	c := exec.Command("go", "test", "-c", "-vet=off", "-overlay", listPath, "-o", binary, "./"+filepath.Clean(p.dir)) //nolint:gosec // the arguments are this program's own temporary files
 	if output, err := c.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build mutants: %w\n%s", err, output)
 	}

@@ -105,7 +105,7 @@ func TestFaultsShowAndHeal(t *testing.T) {
 					}
 					n := interrupt(t, c, test.fault, test.role, test.shows)
 					testenv.Must(t, c.Heal(t.Context()))
-					testenv.Must(t, c.withRetries(t.Context(), func(ctx context.Context) error {
+					testenv.Must(t, c.mustRecover(t.Context(), func(ctx context.Context) error {
 						return await(ctx, func() bool { return !test.shows(ctx, n) })
 					}))
 				})

@@ -57,7 +57,7 @@ func (in *injection) crashInRestore(ctx context.Context) error {
 		return err
 	}
 	in.setPeerLinks(fault.Link{}, fault.Link{})
-	if err := in.withRetries(ctx, func(ctx context.Context) error { return await(ctx, reached) }); err != nil {
+	if err := in.mustRecover(ctx, func(ctx context.Context) error { return await(ctx, reached) }); err != nil {
 		return err
 	}
 	return in.kill(ctx)

@@ -83,7 +83,7 @@ func (in *injection) floodConnections(ctx context.Context) error {
 
 func (in *injection) floodPolls(ctx context.Context) error {
 	b := in.newBallast(in.target)
-	if err := in.withRetries(ctx, b.create); err != nil {
+	if err := in.mustRecover(ctx, b.create); err != nil {
 		return err
 	}
 	body := fmt.Sprintf(`{"QueueUrl":%q,"WaitTimeSeconds":20}`, *b.url)
@@ -99,7 +99,7 @@ func (in *injection) floodPolls(ctx context.Context) error {
 // the step's Hold duration.
 func (in *injection) hoardMessages(ctx context.Context) error {
 	b := in.newBallast(in.target)
-	if err := in.withRetries(ctx, b.create); err != nil {
+	if err := in.mustRecover(ctx, b.create); err != nil {
 		return err
 	}
 	var held atomic.Int64
@@ -126,7 +126,7 @@ func (in *injection) hoardMessages(ctx context.Context) error {
 
 func (in *injection) backlog(ctx context.Context) error {
 	b := in.newBallast(in.target)
-	if err := in.withRetries(ctx, b.create); err != nil {
+	if err := in.mustRecover(ctx, b.create); err != nil {
 		return err
 	}
 	var sent atomic.Int64

@@ -26,7 +26,7 @@ func (c *Cluster) Heal(ctx context.Context) error {
 	if err := c.repair(ctx); err != nil {
 		return err
 	}
-	if err := c.withRetries(ctx, c.awaitServing); err != nil {
+	if err := c.mustRecover(ctx, c.awaitServing); err != nil {
 		return err
 	}
 	for _, n := range c.Nodes() {
@@ -51,13 +51,13 @@ func (c *Cluster) repair(ctx context.Context) error {
 	if err := c.workOff(ctx, &c.repairs); err != nil {
 		return err
 	}
-	return c.withRetries(ctx, func(ctx context.Context) error { return launch(ctx, c.Nodes()...) })
+	return c.mustRecover(ctx, func(ctx context.Context) error { return launch(ctx, c.Nodes()...) })
 }
 
 // workOff runs and removes the tasks in order. If a task fails, it and all later tasks stay in the list.
 func (c *Cluster) workOff(ctx context.Context, tasks *[]func(context.Context) error) error {
 	for ; len(*tasks) > 0; *tasks = (*tasks)[1:] {
-		if err := c.withRetries(ctx, (*tasks)[0]); err != nil {
+		if err := c.mustRecover(ctx, (*tasks)[0]); err != nil {
 			return err
 		}
 	}
@@ -80,9 +80,9 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 	}
 }
 
-// withRetries calls f, which must succeed on a healthy cluster, once with a timeout. A failure is returned as
+// mustRecover calls f, which must succeed on a healthy cluster, once with a timeout. A failure is returned as
 // ErrNoRecovery, unless ctx is done.
-func (c *Cluster) withRetries(ctx context.Context, f func(context.Context) error) error {
+func (c *Cluster) mustRecover(ctx context.Context, f func(context.Context) error) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (c *Cluster) withRetries(ctx context.Context, f func(context.Context) error
 
 // leader waits until one of the given nodes (by default, any node) is the leader, and returns it.
 func (c *Cluster) leader(ctx context.Context, among ...*fault.Node) (n *fault.Node, err error) {
-	err = c.withRetries(ctx, func(ctx context.Context) error {
+	err = c.mustRecover(ctx, func(ctx context.Context) error {
 		n, err = c.Leader(ctx, among...)
 		return err
 	})

@@ -52,7 +52,7 @@ func (c *Cluster) rejoin(ctx context.Context, n, via *fault.Node) error {
 
 func (in *injection) removeMember(ctx context.Context) error {
 	in.repairBy(in.rejoin)
-	if err := in.withRetries(ctx, func(ctx context.Context) error { return in.change(ctx, in.Remove) }); err != nil {
+	if err := in.mustRecover(ctx, func(ctx context.Context) error { return in.change(ctx, in.Remove) }); err != nil {
 		return err
 	}
 	return in.hold(ctx)

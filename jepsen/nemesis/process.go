@@ -54,7 +54,7 @@ func (in *injection) restart(ctx context.Context) error {
 
 // stop stops a node with SIGTERM. A nonzero exit code is reported to OnExit.
 func (c *Cluster) stop(ctx context.Context, n *fault.Node) error {
-	return c.withRetries(ctx, func(ctx context.Context) error {
+	return c.mustRecover(ctx, func(ctx context.Context) error {
 		_, err := n.Stop(ctx)
 		return err
 	})

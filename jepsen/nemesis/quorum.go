@@ -151,7 +151,7 @@ func (in *injection) changeMembersWhileDown(ctx context.Context) error {
 	if _, err := in.leader(ctx, via, leaving); err != nil {
 		return err
 	}
-	err = in.withRetries(ctx, func(ctx context.Context) error {
+	err = in.mustRecover(ctx, func(ctx context.Context) error {
 		if err := four.Add(ctx, spare, via); err != nil {
 			return err
 		}

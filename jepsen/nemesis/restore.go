@@ -34,7 +34,7 @@ func (in *injection) restore(ctx context.Context) error {
 		return err
 	}
 	for _, label := range []string{"after the first restore", "after the second restore"} {
-		err := in.withRetries(ctx, func(ctx context.Context) error { return four.Restore(ctx, spare, backup, in.MasterKeyFlags()...) })
+		err := in.mustRecover(ctx, func(ctx context.Context) error { return four.Restore(ctx, spare, backup, in.MasterKeyFlags()...) })
 		if err != nil {
 			return err
 		}

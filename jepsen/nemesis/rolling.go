@@ -23,7 +23,7 @@ func (in *injection) roll(ctx context.Context, binary string) error {
 			return err
 		}
 		n.SetBinary(binary)
-		if err := in.withRetries(ctx, in.awaitServing); err != nil {
+		if err := in.mustRecover(ctx, in.awaitServing); err != nil {
 			return err
 		}
 		if !ctxtime.Sleep(ctx, in.step.Hold/(2*size)) {

@@ -59,7 +59,7 @@ func Send(request *http.Request) (response *http.Response, err error) {
 		if request.Method != http.MethodGet || response.StatusCode != http.StatusServiceUnavailable {
 			return nil
 		}
-		defer response.Body.Close() //nolint:errcheck // only read
+		defer response.Body.Close() //nolint:errcheck // read-only
 		data, _ := io.ReadAll(io.LimitReader(response.Body, MaxResponseSize))
 		return &StatusError{ResponseError(response, data), response.StatusCode}
 	})
@@ -77,7 +77,7 @@ func CallNode(request *http.Request, timeout time.Duration, result any) error {
 	if err != nil {
 		return err
 	}
-	defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
+	defer response.Body.Close() //nolint:errcheck // the body is only read
 	data, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseSize))
 	if err != nil {
 		return unreached(request, err)

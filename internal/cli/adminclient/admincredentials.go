@@ -53,7 +53,7 @@ func sendToNode(request *http.Request) (*http.Response, error) {
 	if response.StatusCode != http.StatusUnauthorized {
 		return response, nil
 	}
-	defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
+	defer response.Body.Close() //nolint:errcheck // the body is only read
 	data, _ := io.ReadAll(io.LimitReader(response.Body, MaxResponseSize))
 	if problem != nil {
 		return nil, &StatusError{fmt.Errorf("%w: %w", ResponseError(response, data), problem), response.StatusCode}

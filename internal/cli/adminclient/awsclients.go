@@ -62,7 +62,7 @@ func adminTransport(address string) awsclient.Transport {
 		if err != nil {
 			return nil, err
 		}
-		defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
+		defer response.Body.Close() //nolint:errcheck // the body is only read
 		body, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseSize))
 		if err != nil {
 			return nil, unreached(request, err)

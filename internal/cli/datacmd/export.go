@@ -147,7 +147,7 @@ func (c *ExportCommand) fromNode(ctx context.Context, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	defer response.Body.Close() //nolint:errcheck // read to its end, or abandoned
+	defer response.Body.Close() //nolint:errcheck // the body is only read
 	if response.StatusCode == http.StatusNotFound {
 		return fmt.Errorf("%s is not an admin port, or the node's release has no export route; for an older node, stop it and export its data directory", request.URL.Host)
 	}

@@ -35,7 +35,7 @@ func (c *ImportCommand) Run(out *cmdutil.Console) error {
 	if err != nil {
 		return err
 	}
-	defer file.Close() //nolint:errcheck // only read
+	defer file.Close() //nolint:errcheck // read-only
 	journal := cmp.Or(c.ProgressFile, c.File+".progress")
 	adminclient.WarnOfIgnoredAWSConfig(out, "import", endpoint)
 	bundle := adminclient.AWSCABundle()

@@ -40,7 +40,7 @@ func (c *backupFile) read(out *cmdutil.Console, masterKeyFile string, use func(*
 	if err != nil {
 		return err
 	}
-	defer f.Close() //nolint:errcheck // only read
+	defer f.Close() //nolint:errcheck // read-only
 	r, err := backup.NewReader(f)
 	if err == nil {
 		err = r.Unlock(keys)

@@ -62,7 +62,7 @@ func (c *snapshotSave) save(out *cmdutil.Console) (savedBackup, error) {
 	if err != nil {
 		return savedBackup{}, err
 	}
-	defer stream.Close() //nolint:errcheck // read to its end, or abandoned
+	defer stream.Close() //nolint:errcheck // the body is only read
 	r, err := backup.NewReader(stream)
 	if err != nil {
 		return savedBackup{}, err
@@ -89,7 +89,7 @@ func (c *snapshotSave) ask(ctx context.Context) (io.ReadCloser, error) {
 	if response.StatusCode == http.StatusOK {
 		return response.Body, nil
 	}
-	defer response.Body.Close() //nolint:errcheck // only read
+	defer response.Body.Close() //nolint:errcheck // read-only
 	if response.StatusCode == http.StatusNotFound {
 		return nil, fmt.Errorf("%s is not an admin port, or the node runs a release without backups", request.URL.Host)
 	}

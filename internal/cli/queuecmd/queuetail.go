@@ -32,7 +32,7 @@ func (c *queueTail) Run(out *cmdutil.Console) error {
 	if err != nil {
 		return stopped(out.Ctx, err)
 	}
-	defer response.Body.Close() //nolint:errcheck // abandoned
+	defer response.Body.Close() //nolint:errcheck // the rest of the stream is not needed
 	if response.StatusCode != http.StatusOK {
 		data, _ := io.ReadAll(io.LimitReader(response.Body, adminclient.MaxResponseSize))
 		return fmt.Errorf("queue %s: %w", c.Name, adminclient.ResponseError(response, data))

@@ -76,7 +76,7 @@ func (c httpClient) post(ctx context.Context, query string, header http.Header, 
 	if err != nil {
 		return err
 	}
-	defer response.Body.Close() //nolint:errcheck // it is in memory
+	defer response.Body.Close() //nolint:errcheck // an in-memory reader
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return responseError(request, response)
 	}

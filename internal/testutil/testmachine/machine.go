@@ -67,7 +67,7 @@ func Now() sqs.Time { return sqs.Time(Elapsed().Milliseconds()) }
 
 // Elapsed returns the node's clock, which is the time since the Unix epoch.
 func Elapsed() time.Duration {
-	return time.Duration(time.Now().UnixNano()) //nolint:forbidigo // the clock of the bubble
+	return time.Duration(time.Now().UnixNano()) //nolint:forbidigo // synctest's fake clock
 }
 
 // Commit applies a command after the commit time.
