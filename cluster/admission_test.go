@@ -33,11 +33,11 @@ func TestGrowingCommands(t *testing.T) {
 			sqs.ReceiveMessage{},
 			sqs.DeleteMessageBatch{},
 			sqs.ChangeMessageVisibilityBatch{},
-			sqs.CreateQueue{Queue: queue}, // is there
+			sqs.CreateQueue{Queue: queue}, // the queue already exists
 			sqs.DeleteQueue{},
 			sqs.PurgeQueue{},
 			sqs.GetQueueUrl{},
-			sns.CreateTopic{Topic: topic}, // is there
+			sns.CreateTopic{Topic: topic}, // the topic already exists
 			raftfsm.Tick{},
 		} {
 			if n.machine.Grows(c) {
@@ -159,7 +159,7 @@ func TestAdmissionInOrder(t *testing.T) {
 		}
 		come(3 << 20)
 		come(1)
-		a.release(2 << 20) // room for the second and the third, but they came later
+		a.release(2 << 20) // enough for the two later requests, which must not overtake the first
 		come(2 << 20)
 		if len(order) != 0 {
 			t.Errorf("%d bytes were let in before those that came first", <-order)
@@ -198,8 +198,8 @@ func TestAdmissionClose(t *testing.T) {
 	})
 }
 
-// TestOverloadIsToldThroughFollowers as well: the leader says in time that a command
-// was held back, and the client may safely send it again.
+// The leader reports backpressure before the request times out, so that clients of followers also get ErrOverloaded and
+// can safely retry.
 func TestOverloadIsToldThroughFollowers(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		room := c.list[c.leader()].group.admission

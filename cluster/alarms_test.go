@@ -16,10 +16,10 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// alarmMinute is long enough for an election and a restart.
+// alarmMinute is the shortened minute of the alarm tests. It is long enough for an election and a restart.
 const alarmMinute = 12 * time.Second
 
-// withAlarm runs a test on three nodes with an alarm on the depth of queue, from the middle of a minute.
+// withAlarm runs test on three nodes with an alarm on the test queue's depth. The test starts in mid-minute.
 func withAlarm(t *testing.T, treatment cloudwatch.MissingData, test func(t *testing.T, c *nodes)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
@@ -47,7 +47,7 @@ func sleepToMidMinute(later time.Duration) {
 	time.Sleep(time.Until(time.Now().Truncate(alarmMinute).Add(later*alarmMinute + alarmMinute/2)))
 }
 
-// expectTransitions compares the initials of the states that were entered and notified.
+// expectTransitions checks the alarm's notified transitions. want has the first letter of each new state.
 func (c *nodes) expectTransitions(want string) {
 	c.t.Helper()
 	var transitions []cloudwatch.HistoryItem
@@ -64,7 +64,7 @@ func (c *nodes) expectTransitions(want string) {
 
 func TestAlarmNotifiesOnceWhenLeadersDieAtTheEndOfMinutes(t *testing.T) {
 	t.Parallel()
-	minutes := testenv.Size(t, 12, 48, 48) // the history has an alarm's last 100 items
+	minutes := testenv.Size(t, 12, 48, 48) // the history keeps only the last 100 items of an alarm
 	withAlarm(t, cloudwatch.TreatAsMissing, func(t *testing.T, c *nodes) {
 		r, want := rand.New(rand.NewPCG(1, 0)), ""
 		for i := range minutes {
@@ -82,7 +82,8 @@ func TestAlarmNotifiesOnceWhenLeadersDieAtTheEndOfMinutes(t *testing.T) {
 			time.Sleep(time.Until(end.Add(alarmMinute / 2)))
 			c.start(leader)
 			c.awaitReady()
-			// The first minute that a node closes is unknown to it. That must not be the next one, which it may have to evaluate.
+			// A restarted node has no data for the first minute that it closes. Wait for that minute to close now,
+			// because the node may have to evaluate the next one.
 			c.list[leader].AwaitMinute(t.Context(), 0)
 		}
 		c.expectTransitions(want)

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/internal/cluster/raftguard"
 )
 
-// The leader's first request after the snapshot times out, although the follower stores it.
+// The leader's first append after a snapshot install times out, although the follower stores the entries.
 func TestSlowSyncAfterASnapshotInstall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startOnModelDisks(t, 3)
@@ -46,8 +46,8 @@ type snapshotCounter struct {
 
 func (s snapshotCounter) Consumer() <-chan raft.RPC { return s.requests }
 
-// countSnapshotsTo starts a node and counts the snapshots that it is sent. It takes no more
-// requests after limit of them, so that a loop without pauses cannot stop virtual time.
+// countSnapshotsTo starts node i and counts the snapshots sent to it. After limit snapshots the node accepts no more
+// requests, so that a busy retry loop cannot stop virtual time.
 func (c *nodes) countSnapshotsTo(i int, limit int32) *atomic.Int32 {
 	c.t.Helper()
 	c.isolate(i)

@@ -12,7 +12,7 @@ import (
 
 const benchClients = 64
 
-// BenchmarkSend64 is 64 clients that send messages of 1 KiB, on a real disk.
+// BenchmarkSend64 measures 64 clients that send messages of 1 KiB to a node on a real disk.
 func BenchmarkSend64(b *testing.B) {
 	n := start(b, diskConfig(b))
 	createQueue(b, n)
@@ -31,7 +31,7 @@ func BenchmarkSend64(b *testing.B) {
 	b.ReportMetric(float64(cpuTime()-cpu)/float64(b.N), "cpu-ns/op")
 }
 
-// BenchmarkCycle64 is 64 clients that send, receive and delete.
+// BenchmarkCycle64 measures 64 clients that send, receive and delete messages.
 func BenchmarkCycle64(b *testing.B) {
 	n := start(b, diskConfig(b))
 	createQueue(b, n)
@@ -54,8 +54,7 @@ func BenchmarkCycle64(b *testing.B) {
 	b.ReportMetric(float64(cpuTime()-cpu)/float64(b.N), "cpu-ns/op")
 }
 
-// BenchmarkWake is the time from the answer of a send to that of a receive that
-// waited for it.
+// BenchmarkWake measures the time from a send's response to the response of the long poll that it wakes.
 func BenchmarkWake(b *testing.B) {
 	n := start(b, diskConfig(b))
 	createQueue(b, n)
@@ -82,7 +81,7 @@ func BenchmarkWake(b *testing.B) {
 	b.ReportMetric(float64(waited)/float64(b.N), "wake-ns")
 }
 
-// inParallel has benchClients goroutines do b.N operations.
+// inParallel runs operation b.N times in total, on benchClients goroutines.
 func inParallel(b *testing.B, operation func() error) {
 	b.Helper()
 	var next atomic.Int64
@@ -100,7 +99,7 @@ func inParallel(b *testing.B, operation func() error) {
 	clients.Wait()
 }
 
-// cpuTime is the processor time of this process.
+// cpuTime returns the user and system CPU time of this process.
 func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// segmentsOf are the paths of a node's segments.
+// segmentsOf returns the paths of a node's segment files.
 func segmentsOf(t *testing.T, c Config) []string {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join(c.DataDir, wal.SegmentDir, "*"))
@@ -28,8 +28,7 @@ func segmentsOf(t *testing.T, c Config) []string {
 
 func longBody(n int) string { return strings.Repeat(fmt.Sprintf("message %d. ", n), 20) }
 
-// sendToDisk starts a node with ten messages, of which the bodies are in a
-// segment.
+// sendToDisk starts a node, sends ten messages, and takes a snapshot to move their bodies into a segment file.
 func sendToDisk(t *testing.T, c Config) *Node {
 	t.Helper()
 	n := start(t, c)
@@ -69,7 +68,7 @@ func TestBodiesAreReadFromDisk(t *testing.T) {
 	}
 }
 
-// spoil damages message i on the disk of a node.
+// spoil corrupts the body of message i in a node's segment files.
 func spoil(t *testing.T, c Config, i int) {
 	t.Helper()
 	for _, path := range segmentsOf(t, c) {
@@ -90,7 +89,7 @@ func spoil(t *testing.T, c Config, i int) {
 	t.Fatalf("message %d is not on disk", i)
 }
 
-// receiveAll receives the messages of sendToDisk, of which some are missing.
+// receiveAll receives the ten messages that sendToDisk sent, and expects all except those listed in missing.
 func receiveAll(t *testing.T, n *Node, missing ...int) {
 	t.Helper()
 	all := sqs.ReceiveMessage{Queue: queue, MaxMessages: 10, VisibilityTimeout: time.Minute}
@@ -127,8 +126,7 @@ func TestDamagedBodyKeepsBackNoOther(t *testing.T) {
 	}
 }
 
-// startWithBodies starts three nodes with ten messages, whose bodies are in segments
-// of all of them.
+// startWithBodies starts three nodes that each have the bodies of ten messages in a segment file.
 func startWithBodies(t *testing.T) *nodes {
 	t.Helper()
 	c := startDiskNodes(t)
@@ -146,15 +144,15 @@ func startWithBodies(t *testing.T) *nodes {
 	return c
 }
 
-// A body that is damaged at the leader comes from another node, and is repaired.
+// A body that is corrupt on the leader is fetched from another node and repaired.
 func TestDamagedBodyComesFromAnotherNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startWithBodies(t)
 		leader := c.leader()
 		spoil(t, c.configs[leader], 3)
 		spoil(t, c.configs[(leader+1)%3], 3)
-		receiveAll(t, c.list[(leader+1)%3]) // by way of the leader
-		c.isolate(leader)                   // nobody can be asked any more
+		receiveAll(t, c.list[(leader+1)%3]) // the follower forwards the receive to the leader
+		c.isolate(leader)
 		c.heal()
 		if state, _ := c.list[leader].damage.own(4); state != bodyIntact {
 			t.Errorf("body 4 at the leader: got state %d, want it repaired", state)
@@ -165,7 +163,7 @@ func TestDamagedBodyComesFromAnotherNode(t *testing.T) {
 	})
 }
 
-// A body that is damaged on all nodes is lost once all of them say so.
+// A body counts as lost only after every node has reported that its copy is corrupt.
 func TestBodyThatNobodyHas(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -191,7 +189,7 @@ func TestBodyThatNobodyHas(t *testing.T) {
 	})
 }
 
-// What a node says of bodies that it does not have.
+// damage.own returns the state of a body on the local node, even for a body number that the node does not have.
 func TestOwnBodies(t *testing.T) {
 	t.Parallel()
 	n := sendToDisk(t, diskConfig(t))

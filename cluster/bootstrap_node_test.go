@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// newFounded makes three nodes, of which n2 is to found the cluster.
+// newFounded configures three nodes, with n2 as the bootstrap node.
 func newFounded(t *testing.T) *nodes {
 	c := newNodes(t, 3)
 	for i := range c.configs {

@@ -20,16 +20,16 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// someRounds is time enough for whatever a node does without being asked.
+// someRounds is long enough for a node's periodic background work, such as bootstrapping, to finish.
 const someRounds = 20 * formEvery
 
-// reasons are why node i is not ready, in one line.
+// reasons returns the reasons why node i is not ready, joined into one line.
 func (c *nodes) reasons(i int) string {
 	_, reasons := c.list[i].Ready()
 	return strings.Join(reasons, ", ")
 }
 
-// wipe takes away all that node i, which does not run, has in memory.
+// wipe erases the in-memory stores of node i, which must be stopped.
 func (c *nodes) wipe(i int) { c.configs[i].InMemory = store.NewInMemory() }
 
 func TestClusterFormsWhenAllAreThere(t *testing.T) {
@@ -74,8 +74,7 @@ func TestClusterDoesNotFormOfDifferentLists(t *testing.T) {
 	})
 }
 
-// TestWipedNodesWait: two of three that lost their data outnumber the one that has
-// it, and must not start empty.
+// Two of three nodes lose their data. Although they are a majority, they must not bootstrap an empty cluster.
 func TestWipedNodesWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -89,7 +88,7 @@ func TestWipedNodesWait(t *testing.T) {
 		c.wipe(1)
 		c.start(0)
 		c.start(1)
-		time.Sleep(someRounds) // the third may come late
+		time.Sleep(someRounds) // n3, which has the data, may start much later
 		for i := range 2 {
 			if got := c.reasons(i); !strings.Contains(got, "n3=n3:1 is not reachable") {
 				t.Errorf("got %q, want that n3 is not reachable", got)
@@ -116,8 +115,7 @@ func TestWipedNodesWait(t *testing.T) {
 	})
 }
 
-// TestNodeOfNoMembersName: it hears that there is no such member, and the members warn of
-// it once.
+// A node whose name is not in the cluster reports that as its reason for being unready. Members warn about it once.
 func TestNodeOfNoMembersName(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
@@ -145,7 +143,7 @@ func TestNodeOfNoMembersName(t *testing.T) {
 	})
 }
 
-// TestOneWipedNodeWaits: the other two go on without it.
+// When one of three nodes loses its data, it waits, and the other two continue without it.
 func TestOneWipedNodeWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -169,12 +167,11 @@ func TestOneWipedNodeWaits(t *testing.T) {
 	})
 }
 
-// TestBootstrapSurvivesCrashes stops a node at each of its steps, and starts it
-// again.
+// The test crashes a node at each step of the bootstrap, and restarts it.
 func TestBootstrapSurvivesCrashes(t *testing.T) {
 	steps := []struct {
 		name  string
-		write int // which write of the identity fails; 0: none
+		write int // ordinal of the identity write that fails; 0 for none
 		entry bool
 	}{
 		{name: "before the promise", write: 1},
@@ -207,8 +204,8 @@ func TestBootstrapSurvivesCrashes(t *testing.T) {
 	}
 }
 
-// plantCrash has node i end itself in that write of its identity, or in the entry
-// of the bootstrap. The answer is true when it has.
+// plantCrash makes node i crash at the given write of its identity or, if entry is set, when it writes the bootstrap
+// log entry. The returned flag becomes true once the node has crashed.
 func (c *nodes) plantCrash(i, write int, entry bool) *atomic.Bool {
 	crashed, memory := &atomic.Bool{}, c.configs[i].InMemory
 	c.configs[i].Fatal = func(int, error) { crashed.Store(true) }
@@ -225,7 +222,7 @@ func (c *nodes) plantCrash(i, write int, entry bool) *atomic.Bool {
 	return crashed
 }
 
-// crashingLog fails the first write.
+// crashingLog is a log store whose first write fails.
 type crashingLog struct {
 	raft.LogStore
 	once atomic.Bool
@@ -238,12 +235,12 @@ func (l *crashingLog) StoreLogs(entries []*raft.Log) error {
 	return l.LogStore.StoreLogs(entries)
 }
 
-// TestPromiseIsForGood: a node that lost its data folder while the cluster formed
-// cannot be replaced by a blank one of its name.
+// A node's promise to take part in a bootstrap is permanent. If the node loses its data directory during the bootstrap,
+// an empty node with the same name cannot replace it.
 func TestPromiseIsForGood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
-		crash := c.plantCrash(2, 1, false) // n1 and n2 have promised, n3 has not
+		crash := c.plantCrash(2, 1, false) // n3 crashes after n1 and n2 have agreed to bootstrap
 		for i := range 3 {
 			c.start(i)
 		}

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// expectLongBodies checks that the queue has just the first count of longBody.
+// expectLongBodies checks that the queue holds exactly the messages longBody(0) to longBody(count-1).
 func expectLongBodies(t *testing.T, v raftfsm.View, count int) {
 	t.Helper()
 	i := 0
@@ -29,7 +29,7 @@ func TestCloneKeepsItsMoment(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)
 	n := sendToDisk(t, c)
-	send(t, n, longBody(10), 0) // in memory
+	send(t, n, longBody(10), 0) // this body stays in memory, unlike the first ten
 	segment := segmentsOf(t, c)[0]
 	err := n.ViewClone(func(v raftfsm.View) {
 		if _, err := n.Do(t.Context(), sqs.PurgeQueue{Queue: queue}); err != nil {

@@ -17,7 +17,7 @@ func startOnDisk(b *testing.B) (leader, follower *Node) {
 	return startOnLoopback(b, func() Config { return diskConfig(b) })
 }
 
-// startOnLoopback is startOnDisk with other stores.
+// startOnLoopback starts three nodes on loopback, configured by config, and returns the leader and a follower.
 func startOnLoopback(b *testing.B, config func() Config) (leader, follower *Node) {
 	b.Helper()
 	var members []peer.Target
@@ -54,8 +54,7 @@ func startOnLoopback(b *testing.B, config func() Config) (leader, follower *Node
 	return leader, follower
 }
 
-// BenchmarkThrough64 is 64 clients that send messages of 1 KiB to three nodes, all
-// through one of them.
+// BenchmarkThrough64 measures 64 clients that send messages of 1 KiB through one node of a three-node cluster.
 func BenchmarkThrough64(b *testing.B) {
 	leader, follower := startOnDisk(b)
 	createQueue(b, leader)
@@ -78,7 +77,7 @@ func BenchmarkThrough64(b *testing.B) {
 	}
 }
 
-// BenchmarkCycleThrough64 is 64 clients that send, receive and delete.
+// BenchmarkCycleThrough64 measures 64 clients that send, receive and delete through one node of three.
 func BenchmarkCycleThrough64(b *testing.B) {
 	leader, follower := startOnDisk(b)
 	createQueue(b, leader)

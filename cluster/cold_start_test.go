@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// A leader takes over behind the wall clocks. A restart of all nodes does not make that up.
+// Cluster time lags behind the wall clocks after a failover. Restarting all nodes must preserve that lag.
 func TestColdStartKeepsTheLag(t *testing.T) {
 	for _, from := range []string{"log", "snapshot"} {
 		t.Run(from, func(t *testing.T) {
@@ -53,7 +53,7 @@ func TestColdStartKeepsTheLag(t *testing.T) {
 	}
 }
 
-// A single node inherits a lag from the cluster that it was restored from or was a member of.
+// A single node keeps the lag of cluster time behind the wall clock that it inherited from its former cluster.
 func TestSingleNodeKeepsAnInheritedLag(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		config := bubbleConfig()

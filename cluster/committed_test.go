@@ -33,12 +33,12 @@ func onDisk(t *testing.T, test func(t *testing.T, c *nodes)) {
 		c.awaitApplied()
 		test(t, c)
 		for i := range c.list {
-			c.stop(i) // before the directories go
+			c.stop(i) // stop the nodes before their directories are removed
 		}
 	})
 }
 
-// backup stops a node, and copies its directory.
+// backup stops node i and returns the path of a copy of its data directory.
 func (c *nodes) backup(i int) string {
 	c.t.Helper()
 	c.stop(i)
@@ -49,7 +49,7 @@ func (c *nodes) backup(i int) string {
 	return dir
 }
 
-// expectEnd has the next start of a node keep the error with which it ends as ExitCommitted.
+// expectEnd expects node i to exit with ExitCommitted after its next start. The channel receives the exit error.
 func (c *nodes) expectEnd(i int) chan error {
 	ended := make(chan error, 1)
 	c.configs[i].Fatal = func(code int, err error) {
@@ -99,8 +99,8 @@ func TestStaleDirectoryIsRefused(t *testing.T) {
 	})
 }
 
-// Both histories begin with an election from the same state, so their terms may have one number:
-// raft itself would see no conflict.
+// The only node that still has some committed entries must exit when it rejoins a cluster that lost them. Both
+// histories start with an election from the same state, so their terms may be equal and Raft would see no conflict.
 func TestOnlyWitnessEndsWhenItReturns(t *testing.T) {
 	for _, later := range []int{1, 10} {
 		onDisk(t, func(t *testing.T, c *nodes) {
@@ -136,7 +136,7 @@ func TestOnlyWitnessEndsWhenItReturns(t *testing.T) {
 	}
 }
 
-// streamOf is a new snapshot of a node, as it is sent.
+// streamOf takes a snapshot of n and returns the bytes that would be sent to a follower.
 func streamOf(t *testing.T, n *Node) []byte {
 	t.Helper()
 	future := n.group.raft.Load().Snapshot()
@@ -155,7 +155,7 @@ func streamOf(t *testing.T, n *Node) []byte {
 	return stream
 }
 
-// What comes over a connection that is open already has met no gate.
+// Each Raft request is checked for overwriting committed entries, because the handshake checks only new connections.
 func TestCommittedEntriesAreNeverReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, other := start(t, diskConfig(t)), start(t, diskConfig(t))
@@ -201,7 +201,7 @@ func TestTailOfATermThatWasThereTwice(t *testing.T) {
 		for start, want := range map[raftfsm.TermStart]bool{
 			{Index: index, Term: term, At: at}:         false,
 			{Index: index, Term: term, At: at + 1}:     true,
-			{Index: index, Term: term + 1, At: at + 1}: false, // raft cuts it, lawfully
+			{Index: index, Term: term + 1, At: at + 1}: false, // a newer term, so Raft may truncate the entry
 			{Index: index + 1, Term: term, At: at + 1}: false,
 		} {
 			if got := n.group.tailContradicts(raftfsm.Mark{Index: 200, Start: start}.History()); got != want {
@@ -256,14 +256,14 @@ func TestStartRefusesLogThatLostAppliedEntries(t *testing.T) {
 	if report, err := store.Verify(c.DataDir); err != nil || report.OK() {
 		t.Errorf("verify: got %+v, %v; want a problem", report, err)
 	}
-	if err := os.Remove(filepath.Join(c.DataDir, store.CommittedFile)); err != nil { // as the error advises
+	if err := os.Remove(filepath.Join(c.DataDir, store.CommittedFile)); err != nil { // the fix that the error suggests
 		t.Fatal(err)
 	}
 	start(t, c)
 }
 
-// Nodes are stopped, killed, and lose what was not synced, at random and under load, some with
-// tails that were never committed.
+// Random stops, kills and losses of unsynced writes under load must never be mistaken for lost committed entries, even
+// on nodes whose logs end in uncommitted entries.
 func TestRestartsRaiseNoAlarm(t *testing.T) {
 	restarts := testenv.Size(t, 20, 20, 1000)
 	onDisk(t, func(t *testing.T, c *nodes) {
@@ -286,7 +286,7 @@ func TestRestartsRaiseNoAlarm(t *testing.T) {
 			}
 			c.stop(i)
 			if how == 2 {
-				synced[r.IntN(512)]++ // the sector that was being written
+				synced[r.IntN(512)]++ // corrupt the sector that was being written
 				os.WriteFile(path, synced, 0o600)
 			}
 			c.heal()

@@ -30,7 +30,8 @@ func onLeaderAndFollower(t *testing.T, test func(t *testing.T, n *Node)) {
 	t.Run("follower", func(t *testing.T) { inCluster(t, func(t *testing.T, c *nodes) { test(t, c.list[c.follower()]) }) })
 }
 
-// onEachRoute adds a follower that reaches the leader only through the third member, and so applies nothing.
+// onEachRoute runs test on the leader, on a follower, and on a follower that reaches the leader only through the third
+// member and therefore applies no entries.
 func onEachRoute(t *testing.T, test func(t *testing.T, n *Node)) {
 	onLeaderAndFollower(t, test)
 	t.Run("relayed", func(t *testing.T) {
@@ -300,7 +301,8 @@ func TestReceiveWithoutMemoryLeavesItsRetryAlone(t *testing.T) {
 	})
 }
 
-// A leader of an earlier release sends large contents with the outcome, and cannot be asked for them.
+// A leader of an older release sends large bodies with the outcome and cannot be asked for them later, so a lagging
+// node must keep them.
 func TestNodeThatIsBehindKeepsForwardedContents(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		send(t, n, largeBody, 0)

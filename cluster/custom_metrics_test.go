@@ -58,7 +58,7 @@ func TestCustomMetricsReachEveryMemberOnce(t *testing.T) {
 			expect(node, 0, "3")
 		}
 
-		enter(1) // the follower replays its log, and gets the rest from the leader's
+		enter(1) // in this phase the follower recovers from its own log and the leader's
 		c.kill(follower)
 		put(leader, 4)
 		c.start(follower)
@@ -66,7 +66,7 @@ func TestCustomMetricsReachEveryMemberOnce(t *testing.T) {
 		expect(follower, 0, "3")
 		expect(follower, 1, "4")
 
-		enter(2) // it catches up by a snapshot
+		enter(2) // in this phase the follower catches up from a snapshot
 		c.kill(follower)
 		put(leader, 5)
 		enter(3)

@@ -24,19 +24,19 @@ import (
 // damageScrub is the scrub interval of damageNodes. A member catches up before the first scrub.
 const damageScrub = 8 * time.Second
 
-// damageTemplate is the data directories of three stopped nodes, with messages in a segment and in the log.
+// damageTemplate holds the data directories of three stopped nodes, with messages in a segment and in the log.
 type damageTemplate struct {
 	dirs      []string
 	encrypted bool
-	behind    bool // the last node needs a snapshot
+	behind    bool // whether the last node lags so far that it needs a snapshot
 	sent      map[string]bool
 }
 
-// damageNodes are nodes on copies of a template.
+// damageNodes is a cluster that runs on copies of a damageTemplate's directories.
 type damageNodes struct {
 	*nodes
 	sent  map[string]bool
-	exits [3]atomic.Int32 // the code with which each has asked to exit
+	exits [3]atomic.Int32 // exit code that each node passed to Config.Fatal
 }
 
 func (m damageTemplate) configure(t *testing.T, dirs []string) *damageNodes {
@@ -72,7 +72,7 @@ func newDamageTemplate(t *testing.T, encrypted, behind bool) damageTemplate {
 			c.stop(2)
 			c.fillLog(0)
 		}
-		c.send(0, 70) // two index pages
+		c.send(0, 70) // enough messages to need two index pages in the segment
 		c.snapshotAll()
 		for _, n := range c.running() {
 			if oldest := n.stores.Oldest(); behind && oldest <= has+1 {
@@ -86,7 +86,7 @@ func newDamageTemplate(t *testing.T, encrypted, behind bool) damageTemplate {
 	return m
 }
 
-// copy returns stopped copies of the nodes.
+// copy copies the template's data directories and returns nodes configured for them, without starting them.
 func (m damageTemplate) copy(t *testing.T) *damageNodes {
 	t.Helper()
 	dirs := []string{t.TempDir(), t.TempDir(), t.TempDir()}
@@ -98,7 +98,7 @@ func (m damageTemplate) copy(t *testing.T) *damageNodes {
 	return m.configure(t, dirs)
 }
 
-// start starts copies of the nodes, except one that is behind.
+// start starts nodes on a copy of the template. If the template has a lagging node, that node stays down.
 func (m damageTemplate) start(t *testing.T) *damageNodes {
 	t.Helper()
 	c := m.copy(t)
@@ -124,12 +124,12 @@ func (c *damageNodes) send(through, count int) {
 	}
 }
 
-// fillLog writes so much that the next snapshot removes the earlier entries from the log.
+// fillLog writes enough data that the next snapshot removes the earlier entries from the log.
 func (c *damageNodes) fillLog(through int) {
 	c.t.Helper()
 	padding := sqs.QueueKey{Account: queue.Account, Name: fmt.Sprint("padding-", len(c.sent))}
 	do(c.t, c.list[through], sqs.CreateQueue{Queue: padding})
-	for range 2 { // a file of the log each
+	for range 2 { // each message fills one log file
 		command, content := sendMessage(strings.Repeat("z", 4<<20), 0)
 		command.Queue = padding
 		do(c.t, c.list[through], command, content)
@@ -147,7 +147,7 @@ func (c *damageNodes) snapshotAll() {
 	}
 }
 
-// restart reports whether a node starts again and becomes ready. If not, it must say why.
+// restart restarts node i and reports whether it becomes ready. A node that does not must report a reason.
 func (c *damageNodes) restart(i int) bool {
 	c.t.Helper()
 	c.stop(i)
@@ -184,10 +184,10 @@ func (c *damageNodes) awaitRepair(i int) {
 	}
 }
 
-// Whatever is damaged on one node, the majority serves, and has every acknowledged message.
+// Whichever file is damaged on one node, the majority keeps serving and has every acknowledged message.
 func TestDamageMatrix(t *testing.T) {
 	t.Parallel()
-	stride := 23 // a sample of the cells; make test-long runs all
+	stride := 23 // test every 23rd case; make test-long runs all of them
 	if !testenv.Race {
 		stride = testenv.Size(t, stride, 3, 1)
 	}

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// region is a part of a file's format. It ends where the next one begins.
+// region is a named byte range of a file format. Consecutive regions cover the file without gaps.
 type region struct {
 	name string
 	size int
@@ -19,12 +19,12 @@ type region struct {
 
 // fileKind is a kind of file in a data directory.
 type fileKind struct {
-	pattern  string // of its path
+	pattern  string // glob pattern, relative to the data directory
 	regions  func(file []byte) []region
-	repaired bool // by a running node
+	repaired bool // whether a running node repairs damage to this file
 }
 
-// fileKinds must have every file of a data directory: damageCells fails for any other.
+// fileKinds must list every kind of file in a data directory; damageCells fails on an unlisted file.
 var fileKinds = []fileKind{
 	{"node.json", jsonRegions, false},
 	{"keys.json", jsonRegions, false},
@@ -47,12 +47,12 @@ func wholeFile(f []byte) []region { return []region{{"content", len(f)}} }
 
 var topLevelField = regexp.MustCompile(`(?m)^(?: {1,2}|\t)"(\w+)":`)
 
-// jsonRegions are the top-level fields of an indented object.
+// jsonRegions returns one region for each top-level field of an indented JSON object.
 func jsonRegions(f []byte) []region {
 	regions, at := []region{{name: "opening"}}, 0
 	for _, m := range topLevelField.FindAllSubmatchIndex(f, -1) {
 		if f[m[0]+1] == ' ' && !bytes.HasPrefix(f, []byte("{\n  ")) {
-			continue // nested, in a file that indents by one space
+			continue // a nested field: this file indents by one space per level
 		}
 		regions[len(regions)-1].size, at = m[0]-at, m[0]
 		regions = append(regions, region{name: string(f[m[2]:m[3]])})
@@ -61,7 +61,7 @@ func jsonRegions(f []byte) []region {
 	return regions
 }
 
-// stableRegions are the used part of each of bbolt's first pages, and the rest.
+// stableRegions splits a bbolt file into the used part of each of its first pages, and unnamed filler.
 func stableRegions(f []byte) (regions []region) {
 	size := os.Getpagesize()
 	for i := range min(len(f)/size, 6) {
@@ -70,7 +70,7 @@ func stableRegions(f []byte) (regions []region) {
 	return append(regions, region{size: len(f) - len(regions)/2*size})
 }
 
-// logRegions are those of the first record of a log segment (see wal/doc.go), and the rest.
+// logRegions splits a log segment into the fields of its first record (see wal/doc.go) and the remainder.
 func logRegions(f []byte) []region {
 	length, n := binary.Uvarint(f)
 	const header = 45
@@ -88,7 +88,7 @@ func logRegions(f []byte) []region {
 	}
 }
 
-// segmentRegions are those of wal/doc.go, with the first frame and the first index page in detail.
+// segmentRegions splits a segment file as wal/doc.go describes, with the first frame and index page in detail.
 func segmentRegions(f []byte) []region {
 	const frameHeader, page = 20, 24 + 64*8
 	footer := f[len(f)-56:]
@@ -115,10 +115,10 @@ func segmentRegions(f []byte) []region {
 // damageCell is one way to damage one kind of file.
 type damageCell struct {
 	kind   fileKind
-	region string // to flip a bit in, or "truncated" or "deleted"
+	region string // name of the region to flip a bit in, or "truncated" or "deleted"
 }
 
-// damageCells lists the cells for the files of a data directory.
+// damageCells lists every way in which the tests damage the files of a data directory.
 func damageCells(t *testing.T, dir string) (cells []damageCell) {
 	t.Helper()
 	known := map[string]bool{}
@@ -150,7 +150,7 @@ func damageCells(t *testing.T, dir string) (cells []damageCell) {
 	return cells
 }
 
-// read returns the paths of this kind, and the content of the first.
+// read returns the paths of all files of this kind in dir, and the contents of the first file.
 func (k fileKind) read(t *testing.T, dir string) (paths []string, file []byte) {
 	t.Helper()
 	paths, _ = filepath.Glob(filepath.Join(dir, k.pattern))
@@ -182,7 +182,7 @@ func (c damageCell) apply(t *testing.T, dir string) {
 	}
 }
 
-// flipBit changes a bit three quarters into the region, which for a JSON field is in its value.
+// flipBit flips a bit three quarters of the way into the region. For a JSON field, that bit is in the value.
 func (c damageCell) flipBit(path string, file []byte) error {
 	at := 0
 	for _, r := range c.kind.regions(file) {
@@ -202,7 +202,7 @@ func (c damageCell) flipBit(path string, file []byte) error {
 	return fmt.Errorf("%s has no region %q", path, c.region)
 }
 
-// cellOf returns the cell of a pattern in fileKinds.
+// cellOf returns the damageCell for a region of the file kind that has the given pattern.
 func cellOf(pattern, region string) damageCell {
 	for _, kind := range fileKinds {
 		if kind.pattern == pattern {

@@ -20,7 +20,7 @@ import (
 
 var hookTopic = sns.TopicKey{Account: queue.Account, Name: "hooks"}
 
-// subscribeHook makes and confirms a raw subscription whose dead-letter queue is queue.
+// subscribeHook creates and confirms a raw HTTP subscription that uses the test queue as its dead-letter queue.
 func subscribeHook(t *testing.T, n *Node, number byte, policy string) sns.SubscriptionKey {
 	t.Helper()
 	c := sns.Subscribe{
@@ -38,7 +38,7 @@ func subscribeHook(t *testing.T, n *Node, number byte, policy string) sns.Subscr
 	return sns.SubscriptionKey{Topic: hookTopic, ID: c.Subscription}
 }
 
-// publishNumbers publishes messages whose texts are the numbers from first on.
+// publishNumbers publishes count messages whose texts are consecutive numbers, starting at first.
 func publishNumbers(t *testing.T, n *Node, first, count int) {
 	t.Helper()
 	for end := first + count; first < end; {
@@ -56,10 +56,10 @@ func publishNumbers(t *testing.T, n *Node, first, count int) {
 // hookPost is a notification as the endpoint saw it.
 type hookPost struct {
 	began time.Time
-	by    int // node
+	by    int // index of the node that sent the notification
 }
 
-// hooks stand for all endpoints of a cluster. They answer after hookTime.
+// hooks fakes all HTTP endpoints of a cluster. Each call returns after hookTime.
 type hooks struct {
 	accepts func() bool
 
@@ -69,7 +69,7 @@ type hooks struct {
 
 const hookTime = 50 * time.Millisecond
 
-// startWithHooks starts three nodes that call hooks, and makes queue.
+// startWithHooks starts three nodes that deliver to fake endpoints, and creates the test queue.
 func startWithHooks(t *testing.T, accepts func() bool) (*nodes, *hooks) {
 	t.Helper()
 	c, h := newNodes(t, 3), &hooks{accepts: accepts, posts: map[string][]hookPost{}}
@@ -106,7 +106,7 @@ func (h *hooks) of(message int) []hookPost {
 	return slices.Clone(h.posts[id.String()])
 }
 
-// replaceLeader kills the leader, starts it again once another leads, and returns when it died.
+// replaceLeader kills the leader, restarts it once another node leads, and returns the time of the kill.
 func (c *nodes) replaceLeader() time.Time {
 	c.t.Helper()
 	old, at := c.awaitLeader(), time.Now()
@@ -127,8 +127,8 @@ func (c *nodes) awaitNoJobs() {
 	c.await("no jobs", 5*time.Minute, func() bool { return jobCount(c.list[c.awaitLeader()]) == 0 })
 }
 
-// followsSchedule reports whether posts keep all delays and are as many as those ask for. A
-// post that was open at a kill may have been repeated.
+// followsSchedule reports whether the number and spacing of posts match the retry delays. A POST that was in progress
+// when a leader was killed may have been repeated.
 func followsSchedule(posts []hookPost, delays []time.Duration, kills []time.Time) bool {
 	if len(posts) < 2 {
 		return len(posts) == 1 && len(delays) == 0
@@ -141,8 +141,8 @@ func followsSchedule(posts []hookPost, delays []time.Duration, kills []time.Time
 		len(delays) > 0 && posts[1].began.Sub(ended) >= delays[0] && followsSchedule(posts[1:], delays[1:], kills)
 }
 
-// TestSchedulesOutliveLeaders kills leaders during and after each attempt of a schedule with
-// all four phases, while older messages are in later ones.
+// The test kills leaders during and after each attempt of a retry policy that has all four phases, while older messages
+// are in later phases.
 func TestSchedulesOutliveLeaders(t *testing.T) {
 	t.Parallel()
 	rounds := testenv.Size(t, 14, 50, 50)
@@ -172,7 +172,7 @@ func TestSchedulesOutliveLeaders(t *testing.T) {
 	})
 }
 
-// Story 31: the leader dies between POST and answer, and the next while 1,000 retries wait.
+// Story 31: the leader dies between a POST and its response. The next leader dies while 1,000 retries are pending.
 func TestWaitingRetriesOutliveLeaders(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -209,7 +209,7 @@ func TestIsolatedLeaderStopsCalling(t *testing.T) {
 		publishNumbers(t, c.list[old], 0, 100)
 		c.isolate(old)
 		synctest.Wait()
-		c.list[old].group.lease.proven.Add(-int64(leaseLength)) // as after a stop of the process, which raft has yet to notice
+		c.list[old].group.lease.proven.Add(-int64(leaseLength)) // expire the lease, as after a process pause that Raft has not noticed
 		end := time.Now()
 		c.awaitNoJobs()
 		c.heal()
@@ -235,8 +235,7 @@ func TestMembersTellTheirPorts(t *testing.T) {
 	})
 }
 
-// TestFailuresAreLogged: each subscription has one line a minute, and the topic that asks for
-// it one for each delivery.
+// Failures are logged once a minute per subscription. A topic that enables delivery logging gets a line per delivery.
 func TestFailuresAreLogged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log logBuffer

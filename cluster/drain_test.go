@@ -50,7 +50,7 @@ func TestTryDrain(t *testing.T) {
 func TestOfDrainsAtOnceOneAtMostSucceeds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
-		c.lan.slow(1 << 20) // so that the questions cross
+		c.lan.slow(1 << 20) // slow the network so that the drain requests overlap
 		drained := make(chan string, 3)
 		var tries sync.WaitGroup
 		for _, n := range c.list {
@@ -62,7 +62,7 @@ func TestOfDrainsAtOnceOneAtMostSucceeds(t *testing.T) {
 		}
 		tries.Wait()
 		c.lan.slow(0)
-		time.Sleep(time.Second) // for slow writes to end
+		time.Sleep(time.Second) // let the slow writes finish
 		if len(drained) > 1 {
 			t.Errorf("both %s and %s drain", <-drained, <-drained)
 		}

@@ -21,8 +21,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// damaged starts a node, stops it, has damage change its stores, and expects
-// that the next start refuses them as corrupt, for a reason.
+// damaged starts and stops a node, lets damage modify its stores, and expects the next start to fail with a corruption
+// error that contains reason.
 func damaged(t *testing.T, reason string, damage func(t *testing.T, c Config, s *store.Stores)) {
 	t.Helper()
 	c := diskConfig(t)
@@ -76,7 +76,7 @@ func TestStartRefusesLogBehindNoSnapshot(t *testing.T) {
 	})
 }
 
-// Raft panics over what it cannot read.
+// Raft panics on a configuration entry that it cannot decode. Start must return an error instead.
 func TestStartRefusesMembersThatNobodyWrote(t *testing.T) {
 	damaged(t, "failed to decode configuration", func(t *testing.T, _ Config, s *store.Stores) {
 		last, err := s.Log.LastIndex()
@@ -90,8 +90,7 @@ func TestStartRefusesMembersThatNobodyWrote(t *testing.T) {
 	})
 }
 
-// An entry that cannot be applied ends the node, and raft, which would answer
-// it, never hears of it again.
+// An entry that cannot be applied terminates the node. ApplyBatch never returns, so Raft cannot acknowledge it.
 func TestEntryThatCannotBeApplied(t *testing.T) {
 	failed := make(chan error, 1)
 	m := &raftMachine{Machine: raftfsm.New(wal.NewBodies(), nil), failed: func(err error) { failed <- err }}
@@ -112,7 +111,7 @@ func TestEntryThatCannotBeApplied(t *testing.T) {
 	expectHalt(t, returned)
 }
 
-// expectHalt checks that a goroutine has not returned, and does not soon.
+// expectHalt checks that a goroutine stays blocked: returned must not be closed within 20 ms.
 func expectHalt(t *testing.T, returned <-chan struct{}) {
 	t.Helper()
 	select {
@@ -122,7 +121,7 @@ func expectHalt(t *testing.T, returned <-chan struct{}) {
 	}
 }
 
-// unreadableLog cannot read entries.
+// unreadableLog is a log store whose reads fail.
 type unreadableLog struct {
 	raft.LogStore
 	read chan struct{}
@@ -133,8 +132,7 @@ func (l unreadableLog) GetLog(uint64, *raft.Log) error {
 	return wal.ErrCorrupt
 }
 
-// What raft cannot read while it starts is an error; later it must not get to
-// see it, or it would panic.
+// During startup, a failed log read returns an error. Later the read must block, because Raft would panic on the error.
 func TestHaltingLog(t *testing.T) {
 	inner := unreadableLog{raft.NewInmemStore(), make(chan struct{}, 1)}
 	log := &haltingLog{LogStore: inner}
@@ -163,7 +161,7 @@ func TestHaltingLog(t *testing.T) {
 	}
 }
 
-// brokenStable cannot be written.
+// brokenStable is a stable store whose writes fail.
 type brokenStable struct {
 	raft.StableStore
 	wrote chan struct{}
@@ -179,7 +177,7 @@ func TestHaltingStable(t *testing.T) {
 	failed := make(chan error, 1)
 	stable := &haltingStable{StableStore: inner, elapsed: clock.BootTime, failed: func(err error) { failed <- err }}
 	_, err := newRaft(&haltingLog{}, stable, func() (*raft.Raft, error) {
-		panic(stable.SetUint64(store.KeyCurrentTerm, 2)) // as raft does it
+		panic(stable.SetUint64(store.KeyCurrentTerm, 2)) // Raft panics like this when it cannot save the term
 	})
 	if code := ExitCode(err); code != ExitLogError {
 		t.Errorf("during the start: got %v, exit code %d; want %d", err, code, ExitLogError)
@@ -197,7 +195,7 @@ func TestHaltingStable(t *testing.T) {
 	expectHalt(t, returned)
 }
 
-// termlessStable cannot write a term.
+// termlessStable is a stable store that fails to write the current term.
 type termlessStable struct{ raft.StableStore }
 
 func (s termlessStable) SetUint64(key []byte, term uint64) error {
@@ -207,7 +205,7 @@ func (s termlessStable) SetUint64(key []byte, term uint64) error {
 	return s.StableStore.SetUint64(key, term)
 }
 
-// A disk that fails while a node forms its cluster ends it, as one does later.
+// A disk failure during the bootstrap terminates the node, as it does at any later time.
 func TestDiskFailsAtFirstStart(t *testing.T) {
 	c := bubbleConfig()
 	c.InMemory.Stable = termlessStable{raft.NewInmemStore()}
@@ -215,7 +213,7 @@ func TestDiskFailsAtFirstStart(t *testing.T) {
 	c.Fatal = func(code int, _ error) { ended <- code }
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	go func() { _, _ = Start(ctx, c) }() // the process ends before it returns
+	go func() { _, _ = Start(ctx, c) }() // a real process would exit before Start returns
 	select {
 	case code := <-ended:
 		if code != ExitLogError {

@@ -15,17 +15,15 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// nodes is a cluster in one bubble: nodes n1, n2… in memory, with peer ports on a
-// lan.
+// nodes is a test cluster (n1, n2, …) with in-memory stores and network, for use in a synctest bubble.
 type nodes struct {
 	t       *testing.T
 	lan     *lan
 	configs []Config
-	list    []*Node // nil: not running
+	list    []*Node // an element is nil while its node is stopped
 }
 
-// newNodes makes the configurations of n nodes, none of which runs. Each may be
-// changed before it starts.
+// newNodes configures n nodes without starting them, so that the caller can adjust the configurations.
 func newNodes(t *testing.T, n int) *nodes {
 	t.Helper()
 	c := &nodes{t: t, lan: newLAN(), list: make([]*Node, n)}
@@ -45,7 +43,7 @@ func newNodes(t *testing.T, n int) *nodes {
 		c.configs = append(c.configs, config)
 	}
 	t.Cleanup(func() {
-		// The leader first: raft may leak the goroutines of a hand-over to a node that has ended.
+		// Kill the leader first: Raft may leak goroutines if it transfers leadership to a stopped node.
 		if leader := c.leader(); leader >= 0 {
 			c.kill(leader)
 		}
@@ -67,14 +65,14 @@ func startNodes(t *testing.T, n int) *nodes {
 	return c
 }
 
-// self is node i as its own --cluster has it.
+// self returns the name and address that node i has in its own --cluster list.
 func (c *nodes) self(i int) peer.Target {
 	return newMembers(c.configs[i].NodeName, c.configs[i].Members, nil).self
 }
 
 func (c *nodes) address(i int) string { return c.self(i).Address }
 
-// start starts node i, with what it had in memory when it ended.
+// start starts node i. Its in-memory stores keep their contents from the previous run.
 func (c *nodes) start(i int) *Node {
 	c.t.Helper()
 	config := c.configs[i]
@@ -87,7 +85,7 @@ func (c *nodes) start(i int) *Node {
 	return n
 }
 
-// stop ends node i as SIGTERM does.
+// stop shuts node i down gracefully, as SIGTERM does.
 func (c *nodes) stop(i int) {
 	c.t.Helper()
 	n := c.list[i]
@@ -100,7 +98,7 @@ func (c *nodes) stop(i int) {
 	}
 }
 
-// kill ends node i as kill -9 does: no last word to anybody.
+// kill stops node i as kill -9 does, without transferring leadership or notifying its peers.
 func (c *nodes) kill(i int) {
 	c.t.Helper()
 	c.list[i].group.leading.Store(false)
@@ -108,7 +106,7 @@ func (c *nodes) kill(i int) {
 	c.stop(i)
 }
 
-// cut makes sure that nothing passes from node i to node j.
+// cut blocks all traffic from node i to node j.
 func (c *nodes) cut(i, j int) { c.lan.cut(c.address(i), c.address(j)) }
 
 // isolate cuts node i off, in both directions.
@@ -121,10 +119,10 @@ func (c *nodes) isolate(i int) {
 	}
 }
 
-// heal undoes all cuts.
+// heal restores all links that were cut.
 func (c *nodes) heal() { c.lan.heal() }
 
-// leader is the index of the node that leads and serves; -1 if there is none.
+// leader returns the index of the node that is serving as leader, or -1 if there is none.
 func (c *nodes) leader() int {
 	for i, n := range c.list {
 		if n != nil && n.group.leading.Load() {
@@ -134,14 +132,14 @@ func (c *nodes) leader() int {
 	return -1
 }
 
-// awaitLeader waits for a node that leads and serves.
+// awaitLeader waits until a node is serving as leader, and returns its index.
 func (c *nodes) awaitLeader() int {
 	c.t.Helper()
 	c.await("leader", 10*time.Second, func() bool { return c.leader() >= 0 })
 	return c.leader()
 }
 
-// follower is the index of a node that runs and does not lead.
+// follower returns the index of a running node other than the leader, or -1 if there is none.
 func (c *nodes) follower() int {
 	for i, n := range c.list {
 		if n != nil && i != c.leader() {
@@ -151,8 +149,8 @@ func (c *nodes) follower() int {
 	return -1
 }
 
-// awaitReady waits until all nodes that run are ready. If all run, it also waits for the state
-// version: a cluster that formed before its last member answered starts with an older one.
+// awaitReady waits until all running nodes are ready. If no node is stopped, it also waits for the state version
+// upgrade, because a cluster that bootstraps before its last member responds starts at an older version.
 func (c *nodes) awaitReady() {
 	c.t.Helper()
 	c.await("all ready", 30*time.Second, func() bool {
@@ -171,7 +169,7 @@ func (c *nodes) awaitReady() {
 	})
 }
 
-// awaitApplied waits until all nodes that run have applied the same entries.
+// awaitApplied waits until all running nodes have applied the same entries as the leader.
 func (c *nodes) awaitApplied() {
 	c.t.Helper()
 	c.await("all applied", 30*time.Second, func() bool {
@@ -188,7 +186,7 @@ func (c *nodes) awaitApplied() {
 	})
 }
 
-// await waits until done, within limit of the bubble's time.
+// await polls until done returns true, and fails the test after limit of virtual time.
 func (c *nodes) await(what string, limit time.Duration, done func() bool) {
 	c.t.Helper()
 	for end := time.Now().Add(limit); !done(); time.Sleep(10 * time.Millisecond) {
@@ -204,7 +202,7 @@ func (c *nodes) await(what string, limit time.Duration, done func() bool) {
 	}
 }
 
-// logBuffer is a log that may be read while it is written.
+// logBuffer collects log output. It is safe for concurrent use.
 type logBuffer struct {
 	mu   sync.Mutex
 	text strings.Builder

@@ -13,8 +13,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// TestDirectoryOfAnotherVersion: a node that finds it says so, and ends with the code for
-// a folder that is not its own rather than with that for damage.
+// A data directory of another format version is reported as such. The exit code is the one for a foreign directory, not
+// the one for corruption.
 func TestDirectoryOfAnotherVersion(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)
@@ -37,8 +37,8 @@ func TestDirectoryOfAnotherVersion(t *testing.T) {
 	}
 }
 
-// TestSnapshotOfAnotherVersion: the state in a snapshot has versions of its own, which
-// the machine finds. raft does not return its error.
+// The state in a snapshot has its own format version, which the state machine checks. Raft does not pass on the state
+// machine's error, but the node must still report it.
 func TestSnapshotOfAnotherVersion(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)

@@ -76,11 +76,11 @@ func TestResponseRoundTrip(t *testing.T) {
 	}
 }
 
-// fakeGateway is n1's, where raft knows a leader, or none.
+// fakeGateway returns a gateway for node n1 whose Raft reports the given leader, or no leader if leader is "".
 func fakeGateway(leader string) *gateway {
 	g := &gateway{node: "n1", leader: func() (peer.Target, uint64, bool) { return peer.Target{Name: leader}, 1, leader != "" }}
 	g.version = func() uint32 { return raftfsm.StateVersion }
-	g.tenure.Store(&tenure{route: route{leader: peer.Target{Name: "n3"}, known: true}}) // by the word of others
+	g.tenure.Store(&tenure{route: route{leader: peer.Target{Name: "n3"}, known: true}}) // leader according to peers
 	return g
 }
 
@@ -99,7 +99,7 @@ func TestErrorResponses(t *testing.T) {
 			t.Errorf("%v: got %v, leader %q", test.err, err, leader)
 		}
 	}
-	for _, leader := range []string{"", "n1"} { // none, or itself, which does not serve yet
+	for _, leader := range []string{"", "n1"} { // Raft knows no leader, or n1 is elected but not yet serving
 		if _, hint, _ := g.readResponse(fakeGateway(leader).respond(nil, ErrNoLeader)); hint != "" {
 			t.Errorf("raft knows %q as the leader: got hint %q, want none", leader, hint)
 		}
@@ -114,7 +114,7 @@ func TestErrorResponses(t *testing.T) {
 	}
 }
 
-// TestFailedCalls: what never left this process was not executed.
+// A request that was never sent was not executed. After a broken connection, the outcome is unknown.
 func TestFailedCalls(t *testing.T) {
 	for _, test := range []struct{ err, want error }{
 		{fmt.Errorf("call n2: %w: %w", peer.ErrNotSent, context.DeadlineExceeded), ErrNoLeader},
@@ -126,8 +126,7 @@ func TestFailedCalls(t *testing.T) {
 	}
 }
 
-// TestGrantedTurnThatWasNotUsed: when the leader says that it has not proposed the
-// receive, nothing may have been executed.
+// If the leader let a poll receive but then reports that it proposed nothing, the receive counts as not executed.
 func TestGrantedTurnThatWasNotUsed(t *testing.T) {
 	g := fakeGateway("")
 	for _, granted := range []bool{false, true} {

@@ -15,14 +15,14 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// asked is what became of a command.
+// asked is the result of a send that ask started.
 type asked struct {
 	outcome raftfsm.Outcome
 	err     error
 	took    time.Duration
 }
 
-// ask begins to send a message through a node.
+// ask sends a message through n in the background, and returns a channel for the result.
 func ask(t *testing.T, n *Node, body string) <-chan asked {
 	t.Helper()
 	command, content := sendMessage(body, 0)
@@ -35,19 +35,16 @@ func ask(t *testing.T, n *Node, body string) <-chan asked {
 	return response
 }
 
-// others are the indexes of the nodes but one.
+// others returns the indexes of the two nodes other than i in a three-node cluster.
 func (c *nodes) others(i int) (int, int) { return (i + 1) % 3, (i + 2) % 3 }
 
-// TestSendIsStoredOnce whatever happens to the leader between the request and its
-// answer.
+// A send is stored exactly once, whatever happens to the leader between the request and the response.
 func TestSendIsStoredOnce(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		// at sends through a node, given the leader and the others, and breaks
-		// things on the way.
+		// at starts a send and injects the fault. It gets the indexes of the leader and both followers.
 		at func(t *testing.T, c *nodes, leader, one, other int) <-chan asked
-		// before says that the entry that answers is one that was in the log
-		// before the leader changed.
+		// before is true if the response must come from an entry appended before the leader changed.
 		before bool
 	}{
 		{
@@ -89,7 +86,7 @@ func TestSendIsStoredOnce(t *testing.T) {
 		{
 			name: "leader has committed, its own client is answered by the next one",
 			at: func(t *testing.T, c *nodes, leader, one, other int) <-chan asked {
-				c.cut(one, leader) // acknowledgements are lost, entries are not
+				c.cut(one, leader) // entries reach the followers, but their acknowledgments are lost
 				c.cut(other, leader)
 				response := ask(t, c.list[leader], "m")
 				time.Sleep(3 * time.Second)
@@ -131,8 +128,7 @@ func TestSendIsStoredOnce(t *testing.T) {
 	}
 }
 
-// TestOutcomeOfCutOffLeader: what it had in its log is unknown, what came later
-// was certainly not done.
+// On an isolated leader, a command already in the log has an unknown outcome. A later one is certainly not executed.
 func TestOutcomeOfCutOffLeader(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader := c.leader()
@@ -159,7 +155,7 @@ func TestOutcomeOfCutOffLeader(t *testing.T) {
 	})
 }
 
-// TestOutcomeWithoutMajority through a follower that has lost both others.
+// A follower that has lost both other nodes fails a send with ErrNoLeader.
 func TestOutcomeWithoutMajority(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader := c.leader()
@@ -177,8 +173,8 @@ func TestOutcomeWithoutMajority(t *testing.T) {
 	})
 }
 
-// TestPatientCallerHasItsDeadline: who would wait for longer than a request may take
-// is answered when that time is over, and not left with a leader who refuses it.
+// A caller whose deadline is longer than the request timeout gets an error at the request timeout, instead of waiting
+// on a leader that rejects the request.
 func TestPatientCallerHasItsDeadline(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader := c.leader()
@@ -196,8 +192,8 @@ func TestPatientCallerHasItsDeadline(t *testing.T) {
 	})
 }
 
-// TestCutOffLeaderGivesNoStaleResponse: what the others have decided meanwhile is
-// never denied; an empty answer is at most as old as the lease.
+// An isolated leader never contradicts what the majority has committed since the cut. An empty receive is at most as
+// stale as the leader lease is long.
 func TestCutOffLeaderGivesNoStaleResponse(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		old := c.leader()
@@ -234,8 +230,7 @@ func TestCutOffLeaderGivesNoStaleResponse(t *testing.T) {
 	})
 }
 
-// TestReceiveIsExecutedOnce: a message that was received for an answer that got
-// lost is in the answer to the repetition, and counts once.
+// If the response to a receive is lost, the retry returns the same message and the receive is counted once.
 func TestReceiveIsExecutedOnce(t *testing.T) {
 	for _, wait := range []time.Duration{0, 10 * time.Second} {
 		inCluster(t, func(t *testing.T, c *nodes) {
@@ -256,8 +251,7 @@ func TestReceiveIsExecutedOnce(t *testing.T) {
 	}
 }
 
-// TestReceiveOfForgottenSession: a receive that may have been executed in a session
-// that has ended is not tried again and again, for its result is gone.
+// A receive that may have been executed in an expired session is not retried forever, because its result is gone.
 func TestReceiveOfForgottenSession(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		for i, n := range c.list {
@@ -275,8 +269,7 @@ func TestReceiveOfForgottenSession(t *testing.T) {
 	})
 }
 
-// TestPollThatHadItsTurn: a poll through a follower that got its turn is answered
-// although the leader died with the answer.
+// A long poll through a follower gets a response even if the leader dies after executing the receive.
 func TestPollThatHadItsTurn(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader := c.leader()
@@ -328,7 +321,7 @@ func TestClientThatLeavesFollowerConsumesNothing(t *testing.T) {
 			if noticed := len(left) == 1; noticed != (after < time.Hour) {
 				t.Errorf("after %v: the client's leaving was noticed: %v", after, noticed)
 			}
-			gone.Store(true) // a moment before its turn
+			gone.Store(true) // the client disconnects just before its poll could receive
 			send(t, follower, "for somebody else", 0)
 			d := receive(t, follower, 2*time.Second)
 			if len(d.Messages) != 1 || d.Messages[0].ReceiveCount != 1 {
@@ -360,8 +353,7 @@ func TestContextEndsWaitThroughFollower(t *testing.T) {
 	})
 }
 
-// TestDrainRespondsToOwnClients: the clients of the node that ends are answered, those
-// of others go on waiting.
+// A draining node responds to its own clients' long polls. Polls made through other nodes keep waiting.
 func TestDrainRespondsToOwnClients(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader := c.leader()
@@ -392,7 +384,7 @@ func TestDrainRespondsToOwnClients(t *testing.T) {
 	})
 }
 
-// TestSessionIsRenewed when it has ended: here because so many others were opened.
+// A node opens a new session when its session has ended. Here the test evicts it by opening many others.
 func TestSessionIsRenewed(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		for id := range uint64(1024) {
@@ -418,8 +410,8 @@ func TestSessionIsRenewed(t *testing.T) {
 	})
 }
 
-// TestPollMovesFromCutOffLeader: neither its own client nor that of a follower
-// notices anything but the message.
+// Long polls move from an isolated leader to the new one. Clients of the old leader and of a follower get their message
+// without an error.
 func TestPollMovesFromCutOffLeader(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		old := c.leader()
@@ -446,8 +438,7 @@ func TestPollMovesFromCutOffLeader(t *testing.T) {
 	})
 }
 
-// TestPollEndsInTimeWithoutLeader: a poll that a leader has seen waiting is
-// answered empty at its end, although there is no leader any more.
+// A long poll that has waited on a leader returns empty on time, even if there is no leader by then.
 func TestPollEndsInTimeWithoutLeader(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		old := c.leader()
@@ -472,9 +463,8 @@ func TestPollEndsInTimeWithoutLeader(t *testing.T) {
 	})
 }
 
-// TestEmptyResponseNeedsProof: without a fresh proof of the leadership an empty
-// answer comes from the log, and a poll waits only after the log has said that
-// there is nothing.
+// Without a valid leader lease, an empty response needs a log entry, and a long poll starts waiting only after a log
+// entry has shown that the queue is empty.
 func TestEmptyResponseNeedsProof(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		proven := false

@@ -27,7 +27,7 @@ func inCluster(t *testing.T, test func(t *testing.T, c *nodes)) {
 	})
 }
 
-// stored is how many messages the leader has.
+// stored returns the number of visible and in-flight messages in the test queue, according to the leader.
 func (c *nodes) stored() int {
 	c.t.Helper()
 	n := c.list[c.awaitLeader()]
@@ -60,8 +60,7 @@ func TestAnyNodeServes(t *testing.T) {
 	})
 }
 
-// TestStartedMemberAwaitsItsLog: until a member knows how much of its log holds, it
-// can neither read receipt handles nor make any.
+// A restarted member can neither parse nor issue receipt handles until it knows how much of its log is committed.
 func TestStartedMemberAwaitsItsLog(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		send(t, c.list[0], "x", 0)
@@ -89,8 +88,7 @@ func TestStartedMemberAwaitsItsLog(t *testing.T) {
 	})
 }
 
-// TestAnyNodeRespondsWithErrors: they are the state's, with the index of the
-// entry that decided them.
+// Every node returns the state machine's errors, together with the index of the entry that produced them.
 func TestAnyNodeRespondsWithErrors(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		for _, n := range c.list {
@@ -134,8 +132,7 @@ func TestLongPollThroughFollower(t *testing.T) {
 	})
 }
 
-// TestThousandPollsWhileLeaderDies: every one gets a message that was sent
-// afterwards, or an empty answer in time.
+// When the leader dies, every waiting long poll either gets a message sent afterward or returns empty on time.
 func TestThousandPollsWhileLeaderDies(t *testing.T) {
 	polls, messages := 1000, 300
 	if testenv.Race {
@@ -171,8 +168,7 @@ func TestThousandPollsWhileLeaderDies(t *testing.T) {
 	})
 }
 
-// TestSendsWhileLeadersDie: no client of a living node sees an error, and every
-// message is stored once.
+// While leaders are killed, clients of the surviving nodes see no errors, and every message is stored once.
 func TestSendsWhileLeadersDie(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		var sent atomic.Int64
@@ -203,12 +199,12 @@ func TestSendsWhileLeadersDie(t *testing.T) {
 	})
 }
 
-// TestHandlesOutliveLeaders: messages are received on one node and extended on
-// another, the leader dies, and they are deleted on the third.
+// Messages are received on one node and their visibility timeouts extended on another. After the leader dies, they are
+// deleted on the third node.
 func TestHandlesOutliveLeaders(t *testing.T) {
 	t.Parallel()
 	const messages = 50
-	deaths := testenv.Size(t, 4, 20, 20) // four cover both queues and both orders
+	deaths := testenv.Size(t, 4, 20, 20) // four rounds cover both queues with both node orders
 	fifo := sqs.QueueKey{Account: queue.Account, Name: "q.fifo"}
 	inCluster(t, func(t *testing.T, c *nodes) {
 		do(t, c.list[0], sqs.CreateQueue{Queue: fifo, Attributes: []sqs.Attribute{{Name: sqs.FifoQueue, Value: "true"}}})
@@ -233,7 +229,7 @@ func TestHandlesOutliveLeaders(t *testing.T) {
 				succeeds(t, do(t, second, sqs.ChangeMessageVisibilityBatch{Queue: key, Entries: batch}))
 			}
 			c.kill(dies)
-			time.Sleep(time.Minute) // the first leases would have ended
+			time.Sleep(time.Minute) // outlast the original visibility timeouts
 			for batch := range slices.Chunk(receipts, 10) {
 				succeeds(t, do(t, c.list[other], sqs.DeleteMessageBatch{Queue: key, Receipts: batch}))
 			}
@@ -260,7 +256,7 @@ func sendMany(t *testing.T, n *Node, key sqs.QueueKey, name string, messages int
 	}
 }
 
-// receiveMany receives until it has so many, with their handles parsed by the node.
+// receiveMany receives the given number of messages and returns their receipts, as parsed by n.
 func receiveMany(t *testing.T, n *Node, key sqs.QueueKey, messages int) (receipts []sqs.Receipt) {
 	t.Helper()
 	for len(receipts) < messages {
@@ -280,7 +276,7 @@ func receiveMany(t *testing.T, n *Node, key sqs.QueueKey, messages int) (receipt
 	return receipts
 }
 
-// succeeds checks that no entry of a batch was refused.
+// succeeds checks that every entry of a batch succeeded.
 func succeeds(t *testing.T, o raftfsm.Outcome) {
 	t.Helper()
 	for _, err := range o.Result.(sqs.BatchResult).Errors {
@@ -290,8 +286,7 @@ func succeeds(t *testing.T, o raftfsm.Outcome) {
 	}
 }
 
-// TestResponsesAreAcknowledged: the state keeps the results of what is in flight, and
-// not more, whatever receives did with the acknowledgements that they carried.
+// The state machine keeps the results of in-flight requests only, even when receives carry the acknowledgments.
 func TestResponsesAreAcknowledged(t *testing.T) {
 	sends := 200
 	if testenv.Race {
@@ -315,7 +310,7 @@ func TestResponsesAreAcknowledged(t *testing.T) {
 		}
 		all.Wait()
 		for _, n := range c.list {
-			do(t, n, receiveOne(time.Hour)) // it finds nothing, so nothing is kept of it
+			do(t, n, receiveOne(time.Hour)) // an empty receive leaves no stored result of its own
 		}
 		c.awaitApplied()
 		c.list[0].machine.View(func(v raftfsm.View) {

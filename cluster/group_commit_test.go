@@ -17,8 +17,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// fakeRaft commits each entry after a while; the result of a command is the
-// command itself.
+// fakeRaft commits each entry after a fixed delay, and returns each command as its own result.
 type fakeRaft struct {
 	entries  chan [][]byte // the commands of each entry
 	takes    time.Duration
@@ -68,7 +67,7 @@ func (f *fakeFuture) Response() any {
 	return applied
 }
 
-// offer submits a command of size bytes, all of them mark.
+// offer submits a command that consists of size bytes with the value mark.
 func offer(ctx context.Context, c *groupCommitter, mark byte, size int) (string, error) {
 	p := c.take()
 	p.command = append(p.command[:0], make([]byte, size)...)
@@ -87,8 +86,7 @@ func fixedTime(dst []byte) []byte { return raftfsm.AppendEntryHeader(dst, raftfs
 
 func noFanOut([]byte) int { return 0 }
 
-// TestGroupCommitBoundsFanOut: an entry has publishes of 1,000 steps at most, or one
-// that has more.
+// The publishes in one entry fan out to at most 1,000 steps in total, unless a single publish exceeds that.
 func TestGroupCommitBoundsFanOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newFakeRaft(time.Second)
@@ -105,7 +103,7 @@ func TestGroupCommitBoundsFanOut(t *testing.T) {
 				synctest.Wait()
 			}
 		}
-		offerAll(0, 0) // these are in flight while the others come
+		offerAll(0, 0) // occupy both in-flight entries, so that the next commands queue up
 		offerAll(4, 0, 6, 0, 1, 9, 25, 0, 0, 3)
 		responded.Wait()
 		var got []string
@@ -145,7 +143,7 @@ func TestGroupCommitPacksWhatWaits(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if len(r.entries) != 3 { // two in flight, and one with the 98 that came meanwhile
+		if len(r.entries) != 3 { // two in flight, and a third with the 98 commands that arrived meanwhile
 			t.Errorf("got %d entries, want 3", len(r.entries))
 		}
 		if took := time.Since(begin); took != 2*time.Second {
@@ -168,7 +166,7 @@ func TestGroupCommitSecondEntryIsAsLargeAsTheFirst(t *testing.T) {
 				synctest.Wait()
 			}
 		}
-		offerAll(7, 10) // entries of 1, 1, and 5
+		offerAll(7, 10) // the 7 commands form entries of 1, 1 and 5 commands
 		time.Sleep(1500 * time.Millisecond)
 		if len(r.entries) != 3 {
 			t.Fatalf("got %d entries, want 3", len(r.entries))
@@ -196,7 +194,7 @@ func TestGroupCommitSecondEntryOfANodeAlone(t *testing.T) {
 	alone := start(t, diskConfig(t)).group.groupCommitter.alone
 	for _, test := range []struct {
 		name     string
-		commands int // the last of them makes the entry leave
+		commands int // number of commands; the last one causes the entry to be proposed
 		size     int
 		steps    byte
 	}{
@@ -237,7 +235,7 @@ func TestGroupCommitEntrySize(t *testing.T) {
 		for commands := range r.entries {
 			got = append(got, len(commands))
 		}
-		want := []int{1, 1, 2, 1, 1, 2} // 200+50, 50, 1024 alone, the rest
+		want := []int{1, 1, 2, 1, 1, 2} // after the first two: 200+50 KiB, 50 KiB, 1 MiB, both small commands
 		if len(got) != len(want) {
 			t.Fatalf("got entries of %v commands, want %v", got, want)
 		}
@@ -255,7 +253,7 @@ func TestGroupCommitDeadline(t *testing.T) {
 		c := newGroupCommitter(r.apply, fixedTime, noFanOut, func(int64) {})
 		defer c.close()
 		results := make(chan error, 3)
-		for range 3 { // the third waits for a lane
+		for range 3 { // two entries can be in flight, so the third command waits
 			go func() {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 				defer cancel()
@@ -311,13 +309,13 @@ func TestGroupCommitReleasesEveryByteOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var released atomic.Int64
 		c := newGroupCommitter(newFakeRaft(time.Minute).apply, fixedTime, noFanOut, func(n int64) { released.Add(n) })
-		for i := range 10 { // some are answered, some were left in an entry, some before
+		for i := range 10 { // some commands complete, some time out in an entry, and some before joining one
 			go func() {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Duration(i)*20*time.Second)
 				defer cancel()
 				p := c.take()
 				p.command, p.held = append(p.command[:0], 1), 100
-				_ = c.submit(ctx, p) // the error is not the matter here
+				_ = c.submit(ctx, p) // only the released bytes matter here
 			}()
 			synctest.Wait()
 		}

@@ -29,11 +29,11 @@ func TestCommitDelayLimit(t *testing.T) {
 
 func TestCommitDelayBacksOffWhileItGainsNothing(t *testing.T) {
 	const chances = 10 * (maxSkipped + 1)
-	var g commitDelay // each load meets what the one before has left
+	var g commitDelay // shared, so each load starts from the state that the previous one left
 	for _, load := range []struct {
 		name        string
-		early, came int // beside 32 that were answered
-		want        int // waits
+		early, came int // commands that arrive before and during the delay, after 32 responses
+		want        int // expected number of delays
 	}{
 		{"a steady flow", 32, 24, 10},
 		{"all come back", 32, 32, chances},
@@ -49,7 +49,7 @@ func TestCommitDelayBacksOffWhileItGainsNothing(t *testing.T) {
 			}
 			return waits
 		}
-		countWaits() // it adapts
+		countWaits() // warm-up, so that the delay adapts to this load
 		if got := countWaits(); got != load.want {
 			t.Errorf("%s: got %d waits in %d chances, want %d", load.name, got, chances, load.want)
 		}
@@ -71,7 +71,7 @@ func TestGroupCommitWaitsForCallersThatSendAgain(t *testing.T) {
 					time.Sleep(time.Duration(random.Int64N(int64(turnaround))))
 					sent := time.Now()
 					_, err := offer(t.Context(), c, 1, 10)
-					// In the first rounds they find together, and in the last one some have left.
+					// Skip the first rounds, before the clients are in step, and the last, when some have finished.
 					if took := time.Since(sent); err != nil || round > 2 && round < rounds-2 && took > commit+turnaround {
 						t.Errorf("round %d: got %v after %v, want an answer after one commit", round, err, took)
 						return

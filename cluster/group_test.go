@@ -52,7 +52,7 @@ func TestFailedWriteIsNoResponse(t *testing.T) {
 			t.Errorf("got %v, want %v: the bytes may be on disk", err, ErrOutcomeUnknown)
 		}
 		begin := time.Now()
-		send(t, n, "kept", 0) // waits for the next term, and meets no error
+		send(t, n, "kept", 0) // waits for the next term instead of failing
 		if took := time.Since(begin); took == 0 || took > 3*time.Second {
 			t.Errorf("the next command took %v, want the time of an election", took)
 		}
@@ -65,7 +65,7 @@ func TestFailedWriteIsNoResponse(t *testing.T) {
 	})
 }
 
-// A raft that is opened anew does not lead, whatever the one before it has begun.
+// After Raft is reopened, the node must not act as leader, even if the previous Raft instance had begun to take over.
 func TestRaftOpenedAnewWhileNodeTakesOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := bubbleConfig()
@@ -82,7 +82,7 @@ func TestRaftOpenedAnewWhileNodeTakesOver(t *testing.T) {
 			return seed()
 		}
 		reopen()
-		time.Sleep(3 * time.Second) // it takes over, as far as the seed
+		time.Sleep(3 * time.Second) // the node is elected, and blocks in the seed function
 		reopen()
 		close(letGo)
 		synctest.Wait()
@@ -100,7 +100,7 @@ func TestNoLeaderUntilDeadline(t *testing.T) {
 		c.InMemory.Log = log
 		n := start(t, c)
 		log.failures.Store(1 << 40)
-		_, _ = n.Do(t.Context(), sqs.CreateQueue{Queue: queue}) // loses the leadership
+		_, _ = n.Do(t.Context(), sqs.CreateQueue{Queue: queue}) // the failed write costs the node its leadership
 		before, begin := n.Metrics().Commands, time.Now()
 		_, err := n.Do(t.Context(), sqs.CreateQueue{Queue: queue})
 		if took := time.Since(begin); err == nil || took > c.RequestTimeout+10*time.Second {
@@ -137,7 +137,7 @@ func TestGrowingCommandsAreRefusedBelowReserve(t *testing.T) {
 	if err := <-refused; !errors.Is(err, ErrOverloaded) {
 		t.Errorf("got %v, want %v", err, ErrOverloaded)
 	}
-	createQueue(t, n) // is there: passes
+	createQueue(t, n) // not throttled, because the queue already exists
 	d := receive(t, n, 0)
 	if len(d.Messages) != 1 {
 		t.Fatalf("got %d messages, want 1: receives pass", len(d.Messages))
@@ -151,18 +151,18 @@ func TestGrowingCommandsAreRefusedBelowReserve(t *testing.T) {
 	}
 }
 
-// A node whose state is larger than its memory may be says so.
+// A node whose heap exceeds its memory limit reports that in its status.
 func TestStatusOverTheMemoryLimit(t *testing.T) {
 	c := diskConfig(t)
 	c.Memory = 1
-	runtime.GC() // what is alive is measured by a collection
+	runtime.GC() // the live heap is measured during garbage collection
 	s := start(t, c).Status()
 	if !slices.Equal(s.Held, []string{HeldForMemory}) || s.Memory.LimitBytes != 1 || s.Memory.HeapBytes <= 1 {
 		t.Errorf("got held for %q, memory %+v; want memory, and a limit of 1 byte", s.Held, s.Memory)
 	}
 }
 
-// awaitHold waits until a command stands in the line of admission.
+// awaitHold waits until backpressure is holding a command in the admission queue.
 func awaitHold(t *testing.T, n *Node) {
 	t.Helper()
 	a := n.group.admission
@@ -232,8 +232,7 @@ func TestRaftLogger(t *testing.T) {
 	}
 }
 
-// TestRaftLevels: an error in the log needs hands, and an ordinary change of the leader
-// has none, nor a warning.
+// Raft messages are logged as errors only if an operator must act. A normal leader change logs no error or warning.
 func TestRaftLevels(t *testing.T) {
 	for _, test := range []struct {
 		level hclog.Level

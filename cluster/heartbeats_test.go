@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/internal/cluster/raftguard"
 )
 
-// heartbeatTap is a transport that gives away the handler of heartbeats.
+// heartbeatTap is a transport that exposes Raft's heartbeat handler to the test.
 type heartbeatTap struct {
 	raftguard.Transport
 	handle func(raft.RPC)

@@ -24,7 +24,7 @@ func TestHistogramQuantiles(t *testing.T) {
 			t.Errorf("quantile %v: got %v, want %v", test.q, got, test.want)
 		}
 	}
-	for range 3 { // the slow ones are forgotten, but counted
+	for range 3 { // the slow samples leave the recent window, but stay in the total count
 		now += recentWindow
 		h.observe(time.Millisecond)
 	}

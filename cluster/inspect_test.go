@@ -46,7 +46,7 @@ func TestPeek(t *testing.T) {
 	})
 }
 
-// Whichever node is asked shows a queue and what happens to it.
+// Every node, not only the leader, can peek at a queue and tail its events.
 func TestPeekAndTailOnEveryNode(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		var tails []*Tail
@@ -72,7 +72,7 @@ func TestPeekAndTailOnEveryNode(t *testing.T) {
 	})
 }
 
-// A page of large messages ends early, and the next one goes on behind it.
+// A page of large messages is cut short, and the next page continues after its last message.
 func TestPeekOfLargeMessages(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		for i := range 10 {
@@ -139,7 +139,7 @@ func TestTail(t *testing.T) {
 	})
 }
 
-// A tail that is not read holds nobody up, and says what it lost.
+// A tail that is not read does not block the node, and reports how many events it dropped.
 func TestTailDrops(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		tail, err := n.Tail(queue)
@@ -222,7 +222,7 @@ func TestTrace(t *testing.T) {
 	}
 }
 
-// shadow goes on from the newest snapshot, if the log reaches it.
+// Node.shadow starts from the newest snapshot if the log continues from there, and otherwise from an empty state.
 func TestShadow(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)
@@ -248,7 +248,7 @@ func TestShadow(t *testing.T) {
 	}
 }
 
-// One warning a minute says that a dead-letter queue is missing.
+// A missing dead-letter queue causes one warning per minute.
 func TestWarnsOfMissingDeadLetterQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log logBuffer
@@ -287,15 +287,14 @@ func TestWarnsOfMissingDeadLetterQueue(t *testing.T) {
 	})
 }
 
-// Every way to an empty answer counts (SQS developer guide,
-// NumberOfEmptyReceives: short and long polls).
+// Every kind of empty response is counted (SQS developer guide, NumberOfEmptyReceives: short and long polls).
 func TestEmptyReceives(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		receive(t, n, 0)
 		receive(t, n, time.Second)
 		send(t, n, "x", 0)
-		receive(t, n, 0) // finds it
-		receive(t, n, 0) // only the log can tell whether too much is in flight
+		receive(t, n, 0) // returns the message, so it is not counted
+		receive(t, n, 0) // goes through the log, which checks the in-flight limit
 		receive(t, n, time.Second)
 		if got := n.Metrics().EmptyReceives[queue]; got != 4 {
 			t.Errorf("got %d empty receives, want 4", got)

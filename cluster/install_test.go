@@ -17,7 +17,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// sameState fails the test unless all nodes that run hold the same.
+// sameState fails the test unless all running nodes have the same state digest.
 func (c *nodes) sameState() {
 	c.t.Helper()
 	c.awaitApplied()
@@ -32,7 +32,7 @@ func (c *nodes) sameState() {
 	}
 }
 
-// snapshot has the leader take a snapshot and drop the log before it.
+// snapshot makes the leader take a snapshot and compact its log.
 func (c *nodes) snapshot() {
 	c.t.Helper()
 	if err := c.list[c.leader()].group.raft.Load().Snapshot().Error(); err != nil {
@@ -40,9 +40,8 @@ func (c *nodes) snapshot() {
 	}
 }
 
-// A leader ends with entries that nobody else has. When it is back, the others have
-// a snapshot only, of an index that its log reaches: its log is cut, its raft opened
-// anew, and the snapshot installed.
+// A leader dies with entries that no other node has. When it returns, the others can only send a snapshot, at an index
+// that its log also has. The node must truncate its log, reopen Raft and install the snapshot.
 func TestLeaderWithLostEntriesTakesSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -73,8 +72,7 @@ func TestLeaderWithLostEntriesTakesSnapshot(t *testing.T) {
 	})
 }
 
-// A raft that is opened anew in a running process begins with a snapshot, and does
-// not apply to the state what that has already.
+// When Raft is reopened in a running process, it starts from a snapshot and does not apply any entry twice.
 func TestReopenedRaftGoesOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -90,18 +88,17 @@ func TestReopenedRaftGoesOn(t *testing.T) {
 	})
 }
 
-// load is senders and receivers on the leader.
+// load is a background workload that sends and receives messages on the leader.
 type load struct {
 	c       *nodes
 	stopped chan struct{}
 	workers sync.WaitGroup
 
 	mu   sync.Mutex
-	sent map[string]bool // first 36 bytes of the bodies
+	sent map[string]bool // keyed by the first 36 bytes of each body
 }
 
-// startLoad begins to send messages of 10 KiB to the leader, and to delete every
-// second one.
+// startLoad starts sending messages of 10 KiB to the leader and deleting every second message.
 func startLoad(c *nodes, name string) *load {
 	l := &load{c: c, stopped: make(chan struct{}), sent: map[string]bool{}}
 	leader := c.list[c.awaitLeader()]
@@ -137,11 +134,10 @@ func (l *load) stop() map[string]bool {
 	return l.sent
 }
 
-// startDiskNodes starts a cluster of three nodes on disk, which keep little of
-// their logs.
+// startDiskNodes starts three nodes on disk that retain as little log as possible after a snapshot.
 func startDiskNodes(t *testing.T) *nodes {
 	t.Helper()
-	dirs := []string{t.TempDir(), t.TempDir(), t.TempDir()} // first, so that they are removed after the nodes stop
+	dirs := []string{t.TempDir(), t.TempDir(), t.TempDir()} // created first, to outlive the nodes
 	c := newNodes(t, len(dirs))
 	for i := range c.configs {
 		c.configs[i].InMemory, c.configs[i].DataDir = nil, dirs[i]
@@ -154,8 +150,8 @@ func startDiskNodes(t *testing.T) *nodes {
 	return c
 }
 
-// leaveBehind cuts a follower off until it cannot go on from the log of the others.
-// It returns it, the index that it has, and what was sent meanwhile.
+// leaveBehind isolates a follower until it needs a snapshot to catch up. It returns the follower, its applied index,
+// and the messages sent meanwhile.
 func (c *nodes) leaveBehind() (follower int, has uint64, sent map[string]bool) {
 	c.t.Helper()
 	createQueue(c.t, c.list[c.awaitLeader()])
@@ -166,7 +162,7 @@ func (c *nodes) leaveBehind() (follower int, has uint64, sent map[string]bool) {
 	l := startLoad(c, "before")
 	time.Sleep(200 * time.Millisecond)
 	sent = l.stop()
-	for range 3 { // a file of the log each
+	for range 3 { // each message fills one log file
 		send(c.t, c.list[c.leader()], strings.Repeat("z", 5<<20), 0)
 	}
 	c.snapshot()
@@ -177,7 +173,7 @@ func (c *nodes) leaveBehind() (follower int, has uint64, sent map[string]bool) {
 	return follower, has, sent
 }
 
-// checkBodies has a node lead, and receives from it all that was sent.
+// checkBodies transfers leadership to node i, and checks that the node delivers every message in sent.
 func (c *nodes) checkBodies(i int, sent map[string]bool) {
 	c.t.Helper()
 	n := c.list[i]
@@ -204,8 +200,7 @@ func (c *nodes) checkBodies(i int, sent map[string]bool) {
 	}
 }
 
-// A follower that was away for long takes a snapshot and goes on from the log
-// behind it, while more is being sent.
+// After a long absence, a follower installs a snapshot and continues from the log, while sends go on.
 func TestFollowerCatchesUpUnderLoad(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -228,8 +223,7 @@ func TestFollowerCatchesUpUnderLoad(t *testing.T) {
 	})
 }
 
-// A leader that is paused while it sends a snapshot does not keep the follower, and
-// the next attempt succeeds.
+// If the leader stalls while sending a snapshot, the follower abandons the transfer, and the next attempt succeeds.
 func TestSenderPausedWithinSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startDiskNodes(t)
@@ -258,14 +252,13 @@ func TestSenderPausedWithinSnapshot(t *testing.T) {
 	})
 }
 
-// TestFollowerCatchesUpOverASlowLink: raft counts entries, not bytes, and gives each
-// request the same time.
+// Raft limits an append by entry count, not by size, and uses a fixed timeout, which is a problem on a slow link.
 func TestFollowerCatchesUpOverASlowLink(t *testing.T) {
 	t.Parallel()
 	inCluster(t, func(t *testing.T, c *nodes) {
 		follower := c.follower()
 		c.stop(follower)
-		for range 70 { // not enough for a snapshot
+		for range 70 { // too few entries to trigger a snapshot
 			send(t, c.list[c.leader()], strings.Repeat("x", 1<<20), 0)
 		}
 		c.lan.slow(4 << 20)

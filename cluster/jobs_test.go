@@ -16,8 +16,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestRestartWithJobs restarts all nodes, on disks, with jobs in a snapshot and in the log
-// behind it. The long form is in real time, limits the memory of a job, and logs the times.
+// The test restarts all nodes on disk, with pending deliveries both in a snapshot and in the log after it. In long mode
+// it runs in real time, checks the memory per pending delivery, and logs the timings.
 func TestRestartWithJobs(t *testing.T) {
 	if !testenv.Long() {
 		synctest.Test(t, func(t *testing.T) { restartWithJobs(t, 4000) })
@@ -60,7 +60,7 @@ func restartWithJobs(t *testing.T, jobs int) (bytesEach int64, pause, ready time
 	return bytesEach, pause, ready
 }
 
-// backlog is three nodes on disks with ten subscriptions, which are paused at first.
+// backlog is a three-node cluster on disk with ten subscriptions, which start out paused.
 type backlog struct {
 	*nodes
 	keys  []sns.SubscriptionKey
@@ -69,7 +69,7 @@ type backlog struct {
 
 func startBacklog(t *testing.T) *backlog {
 	t.Helper()
-	dir := t.TempDir() // before the nodes, so that it is removed after them
+	dir := t.TempDir() // created first, so that it is removed after the nodes stop
 	b := &backlog{nodes: newNodes(t, 3)}
 	for i := range b.configs {
 		c := &b.configs[i]
@@ -93,7 +93,7 @@ func (b *backlog) pause(paused bool) {
 	}
 }
 
-// publish raises the number of jobs from one to another.
+// publish publishes messages until the number of pending deliveries has grown from "from" to "to".
 func (b *backlog) publish(from, to int) {
 	const publishers = 8
 	each := (to - from) / len(b.keys) / publishers
@@ -106,7 +106,7 @@ func (b *backlog) publish(from, to int) {
 	b.awaitApplied()
 }
 
-// snapshot has each node take one, and returns the longest wait for its state meanwhile.
+// snapshot takes a snapshot on each node, and returns the longest time that a read of the state was blocked.
 func (b *backlog) snapshot() (pause time.Duration) {
 	for _, n := range b.list {
 		done := make(chan error, 1)
@@ -123,7 +123,7 @@ func (b *backlog) snapshot() (pause time.Duration) {
 	return pause
 }
 
-// restart stops the nodes that run, starts all, and returns how long they took to be ready.
+// restart kills the running nodes, starts all nodes, and returns how long they took to become ready.
 func (b *backlog) restart() time.Duration {
 	for i := range b.list {
 		if b.list[i] != nil {

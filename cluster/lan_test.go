@@ -10,25 +10,24 @@ import (
 	"time"
 )
 
-// lan is a network in memory for the peer ports of nodes in a bubble. What is
-// written to a link that is cut waits, as it does with TCP, until the link is
-// healed, the deadline comes, or the connection is closed.
+// lan is an in-memory network for the peer ports of nodes in a synctest bubble. As with TCP, a write to a cut link
+// blocks until the link is healed, the deadline passes, or the connection is closed.
 type lan struct {
 	mu        sync.Mutex
 	listeners map[string]*lanListener // by address
 	cuts      map[lanLink]bool
-	rate      int           // bytes a second on each connection; 0: no limit
-	changed   chan struct{} // closed when cuts change
+	rate      int           // bytes per second on each connection; 0 means unlimited
+	changed   chan struct{} // closed and replaced when the links are healed
 }
 
-// lanLink is one direction between two addresses.
+// lanLink is a one-way link between two addresses.
 type lanLink struct{ from, to string }
 
 func newLAN() *lan {
 	return &lan{listeners: map[string]*lanListener{}, cuts: map[lanLink]bool{}, changed: make(chan struct{})}
 }
 
-// listen opens an address, in place of who listened there before.
+// listen returns a listener for address, replacing any previous listener there.
 func (l *lan) listen(address string) *lanListener {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -37,7 +36,7 @@ func (l *lan) listen(address string) *lanListener {
 	return ln
 }
 
-// dialer makes connections from an address.
+// dialer returns a dial function whose connections originate at the address from.
 func (l *lan) dialer(from string) func(context.Context, string) (net.Conn, error) {
 	return func(ctx context.Context, to string) (net.Conn, error) {
 		if err := errors.Join(l.pass(ctx.Done(), lanLink{from, to}), l.pass(ctx.Done(), lanLink{to, from})); err != nil {
@@ -61,14 +60,14 @@ func (l *lan) dialer(from string) func(context.Context, string) (net.Conn, error
 	}
 }
 
-// cut makes sure that nothing passes from one address to another.
+// cut blocks all traffic from one address to another.
 func (l *lan) cut(from, to string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.cuts[lanLink{from, to}] = true
 }
 
-// heal lets everything pass again.
+// heal restores all links that were cut.
 func (l *lan) heal() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -77,14 +76,14 @@ func (l *lan) heal() {
 	l.changed = make(chan struct{})
 }
 
-// slow limits every connection to so many bytes a second.
+// slow limits every connection to rate bytes per second.
 func (l *lan) slow(rate int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.rate = rate
 }
 
-// transfer is how long so many bytes take.
+// transfer returns how long it takes to send the given number of bytes at the current rate.
 func (l *lan) transfer(bytes int) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -100,7 +99,7 @@ func (l *lan) isCut(link lanLink) bool {
 	return l.cuts[link]
 }
 
-// pass waits until the link is whole or over is closed.
+// pass blocks while link is cut, or until the channel over is closed.
 func (l *lan) pass(over <-chan struct{}, link lanLink) error {
 	for {
 		l.mu.Lock()
@@ -150,12 +149,12 @@ func (a lanAddr) String() string  { return string(a) }
 type lanConn struct {
 	net.Conn
 	lan    *lan
-	link   lanLink // of what is written
+	link   lanLink // link that this end writes to
 	once   sync.Once
 	closed chan struct{}
 
 	mu       sync.Mutex
-	deadline time.Time // of writes
+	deadline time.Time // write deadline
 }
 
 func (l *lan) conn(pipe net.Conn, link lanLink) net.Conn {
@@ -181,8 +180,7 @@ func (c *lanConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// wait waits until the link is whole, the deadline of writes has come, or the
-// connection is closed.
+// wait blocks while the link is cut, or until the write deadline passes or the connection is closed.
 func (c *lanConn) wait() error {
 	c.mu.Lock()
 	deadline := c.deadline

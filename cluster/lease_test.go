@@ -52,12 +52,12 @@ func TestLease(t *testing.T) {
 	}
 }
 
-// doneFuture is that of an entry that was committed.
+// doneFuture is the Raft future of a committed entry.
 type doneFuture struct{ refused }
 
 func (doneFuture) Error() error { return nil }
 
-// failedFuture is that of an entry that was not.
+// failedFuture is the Raft future of an entry that failed to commit.
 type failedFuture struct{ refused }
 
 func (failedFuture) Error() error { return errors.New("lost") }

@@ -59,7 +59,7 @@ func TestReadsTakeNoEntryAndNoTime(t *testing.T) {
 	}
 }
 
-// A follower that has not heard of a queue yet does not refuse it.
+// A follower that has not yet applied a queue's creation must not respond that the queue does not exist.
 func TestReadsOfFollowerThatLostTheLeader(t *testing.T) {
 	acrossCuts(t, func(t *testing.T, c *nodes, leader, follower int) {
 		time.Sleep(time.Second)
@@ -73,7 +73,7 @@ func TestReadsOfFollowerThatLostTheLeader(t *testing.T) {
 	})
 }
 
-// The leader has not noticed yet that it is cut off. With five, neither has one follower.
+// An isolated leader serves no reads, even before it notices the partition. With five nodes, nor does its follower.
 func TestMinorityServesNoRead(t *testing.T) {
 	for _, size := range []int{3, 5} {
 		synctest.Test(t, func(t *testing.T) {
@@ -103,7 +103,7 @@ func TestMinorityServesNoRead(t *testing.T) {
 	}
 }
 
-// A send whose answer is lost, and whose queue is deleted before it is repeated, was stored.
+// A send is stored, its response is lost, and the queue is deleted before the retry. The retry must still succeed.
 func TestStoredSendIsNotToldThatItsQueueIsGone(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader, follower := c.leader(), c.follower()
@@ -135,7 +135,7 @@ func TestResponsesLargerThanABatch(t *testing.T) {
 	})
 }
 
-// Only what was asked for after a question had arrived proves anything for it.
+// A read is confirmed only by a leadership check or log entry that started after the read arrived.
 func TestConfirmations(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newConfirmations(newMembers("n1", []peer.Target{{Name: "n2"}, {Name: "n3"}}, nil).hasMajority)

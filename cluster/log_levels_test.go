@@ -12,8 +12,7 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// TestOrdinaryLifeWarnsOfNothing but of the member that is down: nodes that form a
-// cluster at their leisure, lose their leader and take it back.
+// Nodes bootstrap slowly, lose their leader and get it back. The only warnings are about the member that is down.
 func TestOrdinaryLifeWarnsOfNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -41,7 +40,7 @@ func TestOrdinaryLifeWarnsOfNothing(t *testing.T) {
 	})
 }
 
-// TestLateBootstrapIsWarnedOf when it is late, and once a minute from then on.
+// A bootstrap that takes too long causes a warning, which repeats once a minute.
 func TestLateBootstrapIsWarnedOf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 2)
@@ -74,7 +73,8 @@ func TestLateBootstrapIsWarnedOf(t *testing.T) {
 	})
 }
 
-// TestContact: a line for each change, and none for what the next try tells better.
+// contact logs one line for each change in a peer's reachability. It skips an error that the next ping may explain
+// better.
 func TestContact(t *testing.T) {
 	var log logBuffer
 	refused := &net.OpError{Op: "dial", Err: errors.New("connection refused")}
@@ -82,10 +82,10 @@ func TestContact(t *testing.T) {
 	for i, step := range []struct {
 		at   time.Duration
 		err  error
-		want string // in the only new line; empty: there is none
+		want string // substring of the one new log line; empty if no line is expected
 	}{
 		{0, errors.New("broken"), ""},
-		{1, refused, ""}, // it may yet come up
+		{1, refused, ""}, // within the grace period: the member may still be starting
 		{pingGrace, refused, "member does not respond"},
 		{pingGrace, refused, ""},
 		{pingGrace, nil, "member is up"},

@@ -6,14 +6,12 @@ import (
 	"time"
 )
 
-// TestPollsOfDeadMemberHoldUpNobody: a member that is cut off, or stands still, has
-// left receives in the leader's line, before that of a client that is there. The first
-// that gets its turn costs what the leader waits for the member's word; the rest cost
-// nothing.
+// An isolated or hung member has left polls in the leader's long-poll queue, ahead of a live client's poll. Only the
+// first of them delays the live client, while the leader waits for the member to respond.
 func TestPollsOfDeadMemberHoldUpNobody(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		dead time.Duration // before the message is sent
+		dead time.Duration // how long the member has been dead when the message is sent
 		want time.Duration
 	}{
 		{"just died", 0, turnTimeout + pingEvery},

@@ -11,8 +11,7 @@ import (
 
 const testReserve = 1 << 30
 
-// startOnDisks starts three nodes with one queue, and returns the free bytes of their
-// disks, which the test may change.
+// startOnDisks starts three nodes with one queue. It also returns each node's free disk bytes, for the test to set.
 func startOnDisks(t *testing.T) (*nodes, *[3]atomic.Int64) {
 	t.Helper()
 	c, free := newNodes(t, 3), &[3]atomic.Int64{}
@@ -57,8 +56,8 @@ func TestLeadershipStaysAmongDisksThatFillTogether(t *testing.T) {
 		c, free := startOnDisks(t)
 		leader := c.awaitLeader()
 		term := c.list[leader].Status().Term
-		free[leader].Store(testReserve - 1)      // for a moment, beside disks with room
-		time.Sleep(stepDownCheck - 2*gaugeEvery) // the gauge may notice the end one period late
+		free[leader].Store(testReserve - 1)      // briefly, only the leader is low on disk space
+		time.Sleep(stepDownCheck - 2*gaugeEvery) // the disk gauge may notice the recovery one period late
 		free[leader].Store(testReserve + 1)
 		time.Sleep(stepDownChecks * stepDownCheck)
 		for low := range free {
@@ -105,7 +104,7 @@ func TestOlderReleaseDoesNotRelieveItsDiskWithAnUnfitMember(t *testing.T) {
 		if disk := (diskState{r.LowDisk, r.FreeDisk, r.Reserve}); r.Unfit == "" || !r.Ready || disk.isLow() || disk.isExhausted() {
 			t.Fatalf("got %+v, want it unfit, ready and not short of disk space", r.pong)
 		}
-		r.Unfit = "" // which older releases do not decode
+		r.Unfit = "" // older releases do not decode this field
 		if _, ok := roomiest([]pong{r.pong}, leader.members.roster()); ok {
 			t.Errorf("%+v was chosen", r.pong)
 		}

@@ -7,6 +7,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	debug.SetGCPercent(400) // the heap is small, so the default collects all the time
+	debug.SetGCPercent(400) // with this small heap, the default setting would run the GC constantly
 	os.Exit(m.Run())
 }

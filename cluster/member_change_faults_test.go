@@ -12,8 +12,8 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// TestChangesOfMembersUnderFaults: every change comes to its end although nodes are killed and
-// links are cut between its steps and within them, and no acknowledged message is lost.
+// Every membership change completes and no acknowledged message is lost, although nodes are killed and links are cut
+// during and between its steps.
 func TestChangesOfMembersUnderFaults(t *testing.T) {
 	t.Parallel()
 	seeds := testenv.Size[uint64](t, 1, 2, 100)
@@ -35,7 +35,7 @@ func TestChangesOfMembersUnderFaults(t *testing.T) {
 	}
 }
 
-// churn changes the members at random. Between its rounds the nodes that run are the members.
+// churn makes random membership changes. Between rounds, the running nodes are exactly the members.
 type churn struct {
 	*nodes
 	random             *rand.Rand
@@ -66,7 +66,7 @@ func (s *churn) round(round int) {
 	}
 	s.await("the end of the change", 2*time.Minute, func() bool {
 		time.Sleep(pingEvery)
-		p, _ := s.step(s.oneOf(rest), action, i) // refusals pass with the faults
+		p, _ := s.step(s.oneOf(rest), action, i) // errors are temporary, and stop once the faults have ended
 		return p.Stage == StageDone
 	})
 	if action == RemoveMember {
@@ -75,7 +75,7 @@ func (s *churn) round(round int) {
 	}
 }
 
-// prepare chooses what happens to node i, and starts it as an operator would for that.
+// prepare picks a membership change for node i, and starts the node as an operator would for that change.
 func (s *churn) prepare(i, round int) (action MemberAction) {
 	switch choice := s.random.IntN(3); {
 	case s.list[i] == nil:
@@ -96,7 +96,7 @@ func (s *churn) prepare(i, round int) (action MemberAction) {
 	return action
 }
 
-// disturbedStep asks for a step and sends a message while a fault strikes, and mends the fault.
+// disturbedStep requests a membership change and sends a message during a random fault, then repairs the fault.
 func (s *churn) disturbedStep(through int, change MemberChange) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Second)
 	defer cancel()
@@ -121,7 +121,7 @@ func (s *churn) disturbedStep(through int, change MemberChange) {
 	case 2:
 		s.cut(victim, s.oneOf(s.running()))
 	default:
-		_ = s.list[victim].group.raft.Load().Snapshot().Error() // there may be nothing new
+		_ = s.list[victim].group.raft.Load().Snapshot().Error() // fails if there is nothing new to snapshot
 	}
 	s.sent++
 	command, body := sendMessage("m", 0)

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// newcomer configures one more node, which is told of the others, and returns its index.
+// newcomer configures an additional node, whose --cluster lists the initial members, and returns its index.
 func (c *nodes) newcomer() int {
 	i, config := len(c.list), c.configs[0]
 	config.NodeName = fmt.Sprint("n", i+1)
@@ -27,19 +27,19 @@ func (c *nodes) newcomer() int {
 	return i
 }
 
-// relocate gives node i, which does not run, another address in its own --cluster.
+// relocate changes the address of the stopped node i in that node's own --cluster list only.
 func (c *nodes) relocate(i int, address string) {
 	list := slices.Clone(c.configs[i].Members)
 	list[slices.Index(list, c.self(i))].Address = address
 	c.configs[i].Members, c.configs[i].peerDial = list, c.lan.dialer(address)
 }
 
-// step asks one node for one step of a change of node i.
+// step asks the node at index through to perform the next step of a membership change for node i.
 func (c *nodes) step(through int, action MemberAction, i int) (MemberProgress, error) {
 	return c.list[through].ChangeMembers(c.t.Context(), MemberChange{Action: action, Name: c.self(i).Name, Address: c.address(i)})
 }
 
-// change repeats step until it is done, and returns the stages that it has seen.
+// change calls step until the membership change is done, and returns the stages that it observed.
 func (c *nodes) change(through int, action MemberAction, i int) (stages []MemberStage) {
 	c.t.Helper()
 	c.await(fmt.Sprint(action, " ", c.self(i)), time.Minute, func() bool {
@@ -62,7 +62,7 @@ func (c *nodes) expectRefusal(through int, action MemberAction, i int, reason Me
 	}
 }
 
-// expectVoters checks that the nodes that run are the members, all voters and of one state.
+// expectVoters checks that the members are exactly the running nodes, all voters and all with the same state.
 func (c *nodes) expectVoters() {
 	c.t.Helper()
 	c.awaitReady()
@@ -85,7 +85,7 @@ func (c *nodes) awaitReason(i int, words string) {
 	c.await(words, 10*time.Second, func() bool { return strings.Contains(c.reasons(i), words) })
 }
 
-// underLoad runs f while node i is sent messages, each of which must be taken at once, and once.
+// underLoad runs f while sending messages through node i. Each send must succeed promptly and be stored once.
 func (c *nodes) underLoad(i int, f func()) {
 	c.t.Helper()
 	n, want, over := c.list[i], c.stored(), make(chan struct{})
@@ -134,12 +134,12 @@ func TestAddMember(t *testing.T) {
 			t.Errorf("repeated: got stages %v", stages)
 		}
 		c.stop(0)
-		c.start(0) // whose --cluster knows nothing of it
+		c.start(0) // its --cluster does not list the added node
 		c.expectVoters()
 	})
 }
 
-// A node ends when it has the leader's term and no entry yet, and nobody asks for the change again.
+// A joining node crashes after storing the leader's term but before any entry. The join completes without a retry.
 func TestJoiningSurvivesInterruption(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader, added := c.leader(), c.newcomer()
@@ -215,7 +215,7 @@ func TestAbandonedRemoval(t *testing.T) {
 	})
 }
 
-// Every founder is replaced in turn, so the later ones read of their predecessors in the log.
+// All original members are replaced in turn, so the later replacements find their predecessors in the log.
 func TestReplaceMembers(t *testing.T) {
 	inCluster(t, func(_ *testing.T, c *nodes) {
 		first := c.configs[0].InMemory
@@ -239,7 +239,7 @@ func TestReplaceMembers(t *testing.T) {
 	})
 }
 
-// A member that has missed a replacement must not take the new node's word for the old one's.
+// A member that missed a replacement must not mistake the new node for the old node with the same name.
 func TestSuccessorIsNotTakenForItsPredecessor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 5)
@@ -263,7 +263,7 @@ func TestSuccessorIsNotTakenForItsPredecessor(t *testing.T) {
 }
 
 func TestMoveMembers(t *testing.T) {
-	for _, size := range []int{2, 3} { // of two there is no leader meanwhile
+	for _, size := range []int{2, 3} { // a two-node cluster has no leader during the move
 		synctest.Test(t, func(t *testing.T) {
 			c := startNodes(t, size)
 			for i := range size {
@@ -275,7 +275,7 @@ func TestMoveMembers(t *testing.T) {
 				c.expectVoters()
 			}
 			c.stop(0)
-			c.start(0) // whose --cluster has the old addresses of the others
+			c.start(0) // its --cluster still has the other nodes' old addresses
 			c.expectVoters()
 		})
 	}
@@ -285,7 +285,7 @@ func TestMoveDisturbsNoClient(t *testing.T) {
 	inCluster(t, func(_ *testing.T, c *nodes) {
 		moved, other := c.others(c.leader())
 		c.underLoad(other, func() {
-			c.isolate(moved) // its old address swallows all
+			c.isolate(moved) // traffic to its old address is silently dropped
 			c.kill(moved)
 			c.relocate(moved, "elsewhere:1")
 			c.start(moved)
@@ -295,7 +295,7 @@ func TestMoveDisturbsNoClient(t *testing.T) {
 	})
 }
 
-// A member that has moved calls the others, and so can be elected before its move is asked for.
+// A member at a new address can still dial its peers, so it can be elected before the move is requested.
 func TestMovedLeaderIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 2)
@@ -339,7 +339,7 @@ func TestChangesThatAreRefused(t *testing.T) {
 			c.relocate(stranger, address)
 			c.expectRefusal(up, AddMember, stranger, reason, address)
 		}
-		c.kill(down) // and counts as up for a second
+		c.kill(down) // the node still counts as up for a second
 		c.expectRefusal(up, RemoveMember, up, RefusedQuorum, "restart or remove "+c.self(down).Name)
 		c.expectRefusal(up, RemoveMember, leader, RefusedQuorum, "restart or remove "+c.self(down).Name)
 		c.wipe(down)
@@ -387,7 +387,7 @@ func TestOlderReleaseKeepsMembersAsTheyAre(t *testing.T) {
 	}
 }
 
-// startGrown has n1 run alone on a disk, and then with a peer port beside two empty nodes.
+// startGrown runs n1 as a single node on disk, then restarts it with a peer port next to two empty nodes.
 func startGrown(t *testing.T) (c *nodes, alone Config) {
 	t.Helper()
 	dir := t.TempDir()
@@ -405,7 +405,7 @@ func startGrown(t *testing.T) (c *nodes, alone Config) {
 	c.start(2)
 	time.Sleep(someRounds)
 	c.start(0)
-	c.kill(0) // before it has an address
+	c.kill(0) // crash before the node has recorded its peer address
 	c.start(0)
 	c.awaitReason(1, "holdfast member add n2=n2:1")
 	return c, alone
@@ -437,7 +437,7 @@ func TestSingleNodeGrowsAndShrinks(t *testing.T) {
 		for i := range 3 {
 			c.stop(i)
 		}
-		c.relocate(0, "elsewhere:1") // of which the next to join is not told
+		c.relocate(0, "elsewhere:1") // the joining node's --cluster keeps the old address
 		c.wipe(1)
 		c.start(0)
 		c.start(1)
@@ -467,7 +467,7 @@ func TestCopyFromBeforeGrowthEnds(t *testing.T) {
 	})
 }
 
-// All whom their --cluster names have lost their data, but a member that joined later has it.
+// Both original members lose their data, which survives only on a later member that their --cluster does not list.
 func TestWipedFoundersFormNoSecondCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 2)

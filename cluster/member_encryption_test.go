@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// startEncrypted starts three members, of which the given ones are encrypted.
+// startEncrypted starts three members. Those whose indexes are listed in encrypted have encrypted storage.
 func startEncrypted(t *testing.T, encrypted ...int) *nodes {
 	c := newNodes(t, 3)
 	for i := range c.configs {

@@ -14,8 +14,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// fakeMembers is n1's view of a cluster of n1 to n5, with a clock that the test
-// moves.
+// fakeMembers returns n1's view of a cluster of n1 to n5, and a fake clock for the test to advance.
 func fakeMembers() (*members, *time.Duration) {
 	now := new(time.Duration)
 	var all []peer.Target
@@ -93,8 +92,8 @@ func TestSuccessorHasTheNewestLog(t *testing.T) {
 	}
 }
 
-// TestPauseIsNoUnreachedNode: a node that stood still hears the leader before the leader
-// has reached it again.
+// After a process pause, a node hears from the leader before the leader calls it again. The node must not conclude that
+// the leader cannot reach it.
 func TestPauseIsNoUnreachedNode(t *testing.T) {
 	m, now := fakeMembers()
 	responses := func(d time.Duration) {
@@ -163,7 +162,7 @@ func TestThreeNodesFailOver(t *testing.T) {
 		if took := time.Since(began); took > 2*time.Second {
 			t.Errorf("the others took %v to elect a leader, want less than 2s", took)
 		}
-		c.awaitReady() // ready all the time, as far as a load balancer sees
+		c.awaitReady() // a load balancer would not notice so short a gap
 		if took := time.Since(began); took > 2*time.Second {
 			t.Errorf("the others were ready again after %v, want less than 2s", took)
 		}
@@ -179,8 +178,7 @@ func TestThreeNodesFailOver(t *testing.T) {
 	})
 }
 
-// TestMembersTellOtherSettings: each node says, once, in what it was started
-// otherwise than its cluster was formed.
+// Each node logs once which of its startup settings differ from those that the cluster was bootstrapped with.
 func TestMembersTellOtherSettings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
@@ -188,7 +186,7 @@ func TestMembersTellOtherSettings(t *testing.T) {
 		for i := range 3 {
 			c.configs[i].Seed = raftfsm.DefaultSettings()
 			c.configs[i].Seed.Region = fmt.Sprintf("eu-west-%d", i+1)
-			c.configs[i].Seed.SNSURL = fmt.Sprintf("http://127.0.0.%d:4566", i+1) // is not a setting of the node's
+			c.configs[i].Seed.SNSURL = fmt.Sprintf("http://127.0.0.%d:4566", i+1) // this difference must not be logged
 			c.configs[i].Logger = slog.New(slog.NewTextHandler(&logged[i], nil))
 			c.start(i)
 		}
@@ -210,12 +208,11 @@ func TestMembersTellOtherSettings(t *testing.T) {
 	})
 }
 
-// TestStopHandsOver: a leader that is told to stop leaves no gap in which there is
-// none.
+// A leader that shuts down gracefully transfers leadership, so the cluster need not wait for an election timeout.
 func TestStopHandsOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
-		for range 6 { // a rolling restart, twice
+		for range 6 { // two rolling restarts of three nodes
 			leader := c.awaitLeader()
 			began := time.Now()
 			c.stop(leader)
@@ -229,7 +226,7 @@ func TestStopHandsOver(t *testing.T) {
 	})
 }
 
-// TestLastNodesStopInTime: nobody is left to hand over to.
+// The last running node shuts down promptly, although there is no member to transfer leadership to.
 func TestLastNodesStopInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -247,7 +244,7 @@ func TestLastNodesStopInTime(t *testing.T) {
 	})
 }
 
-// TestIsolatedLeader steps down, learns nothing new, and follows after the heal.
+// An isolated leader steps down, applies nothing new, and becomes a follower once the partition heals.
 func TestIsolatedLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -272,7 +269,7 @@ func TestIsolatedLeader(t *testing.T) {
 	})
 }
 
-// TestLagIsNoAge: what was applied since a member was asked does not count as its lag.
+// Entries applied since a member was last pinged do not count toward that member's reported lag.
 func TestLagIsNoAge(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		n := c.list[c.leader()]
@@ -294,7 +291,7 @@ func TestLagIsNoAge(t *testing.T) {
 	})
 }
 
-// TestDivergedNodeEndsItself: two agree, the third has another state.
+// A node exits when its state digest differs from the digest that the other two nodes agree on.
 func TestDivergedNodeEndsItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
@@ -317,14 +314,13 @@ func TestDivergedNodeEndsItself(t *testing.T) {
 	})
 }
 
-// TestFatalBreaksConnections: a node that ends itself is gone for the others at once,
-// even if its process takes its time.
+// After a fatal error, a node closes its peer connections at once, even if its process is slow to exit.
 func TestFatalBreaksConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)
 		codes := make(chan int, 3)
 		for i := range 3 {
-			c.configs[i].Fatal = func(code int, _ error) { codes <- code } // and does not end
+			c.configs[i].Fatal = func(code int, _ error) { codes <- code } // unlike the real Fatal, this returns
 			c.start(i)
 		}
 		c.awaitReady()
@@ -342,7 +338,7 @@ func TestFatalBreaksConnections(t *testing.T) {
 	})
 }
 
-// leaderAmongOthers is the leader but for node i; -1 if there is none.
+// leaderAmongOthers returns the index of a leader other than node i, or -1 if there is none.
 func (c *nodes) leaderAmongOthers(i int) int {
 	for j, n := range c.list {
 		if j != i && n.group.leading.Load() {
@@ -352,8 +348,7 @@ func (c *nodes) leaderAmongOthers(i int) int {
 	return -1
 }
 
-// TestMemberWithAnotherList: a member that is told of other members than its
-// cluster has counts those of the cluster.
+// A member whose --cluster list differs from the cluster's actual membership uses the actual membership.
 func TestMemberWithAnotherList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -374,9 +369,8 @@ func TestMemberWithAnotherList(t *testing.T) {
 	})
 }
 
-// TestMemberThatIsLookedForElsewhere: a member whose own --cluster names another
-// address than those of the others do hears the leader, gets nothing from it, and
-// says so.
+// A member listens on a different address than its peers expect. It can reach the leader but gets no entries from it,
+// and reports the problem.
 func TestMemberThatIsLookedForElsewhere(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -389,7 +383,7 @@ func TestMemberThatIsLookedForElsewhere(t *testing.T) {
 		moved.Logger = slog.New(slog.NewTextHandler(&log, nil))
 		moved.Members = slices.Clone(home.Members)
 		moved.Members[follower].Address = "elsewhere:1"
-		_ = c.lan.listen(c.address(follower)).Close() // nobody is there any more
+		_ = c.lan.listen(c.address(follower)).Close() // nothing listens at the old address
 		c.configs[follower] = moved
 		n := c.start(follower)
 		send(t, c.list[c.leader()], "missed", 0)

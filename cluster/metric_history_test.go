@@ -18,8 +18,8 @@ const (
 	emptyMetric   = "NumberOfEmptyReceives"
 )
 
-// recording is a cluster that records the metrics of its queue. Its times count from the start of
-// a minute in which every node was ready.
+// recording is a test cluster that records queue metrics. Test times are relative to the start of the minute first, in
+// which every node was ready.
 type recording struct {
 	*nodes
 	first metricstore.Minute
@@ -46,7 +46,7 @@ func (c recording) sleepUntil(d time.Duration) {
 	time.Sleep(time.Until(time.UnixMilli(int64(c.first.Start(time.Minute))).Add(d)))
 }
 
-// expect compares the sums of consecutive minutes: ? is unknown, and ~ marks a provisional value.
+// expect checks a metric's sums in consecutive minutes. In want, ? means unknown and ~ marks a provisional value.
 func (c recording) expect(node int, metric, want string) {
 	c.t.Helper()
 	m := metricstore.Metric{Account: queue.Account, Namespace: "AWS/SQS", Name: metric, Dimensions: []metricstore.Dimension{{Name: "QueueName", Value: queue.Name}}}
@@ -114,7 +114,7 @@ func TestMinutesBeforeTheBootstrapAreMissing(t *testing.T) {
 	})
 }
 
-// At the end of the minute, the follower still reports itself ready, and has an outdated state.
+// When the minute ends, the isolated follower still reports itself ready, but must not record its stale state.
 func TestPartitionedMemberRecordsNothing(t *testing.T) {
 	t.Parallel()
 	inRecordingCluster(t, func(t *testing.T, c recording) {
@@ -160,7 +160,7 @@ func TestElectionAtTheEndOfAMinuteLosesOnlyLocalCounts(t *testing.T) {
 		c.sleepUntil(time.Minute - 50*time.Millisecond)
 		c.kill(c.leader())
 		c.sleepUntil(time.Minute + 15*time.Second)
-		receive(t, c.list[c.leader()], 0) // hides the message
+		receive(t, c.list[c.leader()], 0) // makes the message invisible
 		c.receiveNothing(2)
 		c.sleepUntil(2*time.Minute + 2*time.Second)
 		c.expectOnAll(sentMetric, "1 0")

@@ -13,16 +13,16 @@ import (
 	"holdfast.internal/cluster/store"
 )
 
-// modelDisk is a log in memory that behaves as wal.Log does, on a disk whose syncs the test
-// holds up or slows down. It knows what a power cut would leave.
+// modelDisk is an in-memory log that behaves like wal.Log, with fsyncs that the test can block or slow down. It tracks
+// which entries would survive a power loss.
 type modelDisk struct {
 	*raft.InmemStore
-	delay   func()        // of each sync
-	writing chan struct{} // held from a write to the end of its sync
+	delay   func()        // called during each sync, to slow it down
+	writing chan struct{} // semaphore, held from a write until its sync completes
 
 	mu      sync.Mutex
-	raised  sync.Cond // on mu; limit
-	limit   uint64    // a sync of entries behind it hangs
+	raised  sync.Cond // signaled when limit changes; uses mu
+	limit   uint64    // syncs of entries after this index block
 	durable uint64
 }
 
@@ -71,7 +71,7 @@ func (d *modelDisk) sync() {
 	<-d.writing
 }
 
-// syncUpTo has syncs of entries behind an index hang, and lets the others end.
+// syncUpTo lets syncs of entries up to index complete, and blocks syncs of later entries.
 func (d *modelDisk) syncUpTo(index uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -92,8 +92,8 @@ func (d *modelDisk) synced() uint64 {
 	return d.durable
 }
 
-// startOnModelDisks starts a cluster with one queue, and lets it come to rest. A cluster of one
-// is a member too, which others could join.
+// startOnModelDisks starts a cluster with one queue, and waits until it is idle. Even with size 1, the node runs as a
+// cluster member that other nodes could join.
 func startOnModelDisks(t *testing.T, size int) *nodes {
 	t.Helper()
 	c := newNodes(t, max(size, 2))
@@ -114,7 +114,7 @@ func startOnModelDisks(t *testing.T, size int) *nodes {
 	return c
 }
 
-// letNewsSpread gives raft and the pings time to tell everybody all that they would.
+// letNewsSpread waits long enough for Raft and the pings to propagate all pending updates.
 func letNewsSpread() {
 	time.Sleep(2 * pingEvery)
 	synctest.Wait()
@@ -128,7 +128,7 @@ func (c *nodes) releaseDisks() {
 	}
 }
 
-// crashAll ends all nodes at one instant. Each keeps its log up to the entry that kept names.
+// crashAll crashes all nodes at the same instant. Each node's log survives up to the index that kept returns.
 func (c *nodes) crashAll(kept func(*modelDisk) uint64) {
 	c.t.Helper()
 	synctest.Wait()
@@ -144,8 +144,8 @@ func (c *nodes) crashAll(kept func(*modelDisk) uint64) {
 	}
 }
 
-// image copies what a node without snapshots has stored, with its log up to an entry. The notes of
-// what was committed survive whole, which is the worst case for a log that does not.
+// image copies the stores of node i, which must have no snapshots, with the log up to index last. The record of
+// committed entries is copied in full, which is the worst case for a truncated log.
 func (c *nodes) image(i int, last uint64) *store.InMemory {
 	c.t.Helper()
 	from, image := c.list[i].stores, store.NewInMemory()

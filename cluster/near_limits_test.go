@@ -11,7 +11,7 @@ import (
 
 func TestDiskIsNear(t *testing.T) {
 	for _, test := range []struct {
-		stored, free int64 // GiB, with a reserve of one
+		stored, free int64 // in GiB; the disk reserve is 1 GiB
 		want         bool
 	}{{0, 2, false}, {0, 1, true}, {0, 0, true}, {79, 22, false}, {81, 20, true}} {
 		if got := isDiskNear(test.stored<<30, test.free<<30, 1<<30); got != test.want {
@@ -45,7 +45,7 @@ func TestWarningDoesNotFlicker(t *testing.T) {
 		after               time.Duration
 		heap                int64
 		stands              bool
-		warnings, allClears int // so far
+		warnings, allClears int // cumulative numbers of log lines
 	}{
 		{0, 800, false, 0, 0},
 		{time.Second, 801, true, 1, 0},

@@ -21,7 +21,7 @@ import (
 
 var queue = sqs.QueueKey{Account: "000000000000", Name: "q"}
 
-// bubbleConfig is for a node in a bubble: in memory, with the bubble's time.
+// bubbleConfig returns the configuration of an in-memory node that uses the virtual time of a synctest bubble.
 func bubbleConfig() Config {
 	began := time.Now()
 	return Config{
@@ -32,7 +32,7 @@ func bubbleConfig() Config {
 	}
 }
 
-// diskConfig is for a node in a new directory.
+// diskConfig returns the configuration of a node with a new temporary data directory.
 func diskConfig(t testing.TB) Config {
 	return Config{DataDir: t.TempDir(), NodeName: "n1", DiskReserve: 1, Memory: 1 << 40}
 }
@@ -54,7 +54,7 @@ func stop(t testing.TB, n *Node) {
 	}
 }
 
-// do proposes a command whose answer is no error.
+// do executes a command, and fails the test if the command returns an error.
 func do(t testing.TB, n *Node, c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
 	t.Helper()
 	outcome, err := n.Do(t.Context(), c, bodies...)
@@ -72,7 +72,7 @@ func createQueue(t testing.TB, n *Node, attributes ...sqs.Attribute) {
 	do(t, n, sqs.CreateQueue{Queue: queue, Attributes: attributes})
 }
 
-// sendMessage is the command of one message with its body.
+// sendMessage returns a command that sends one message to the test queue, and the message's encoded content.
 func sendMessage(body string, delay time.Duration) (sqs.SendMessageBatch, []byte) {
 	id := sqs.MessageID{}
 	copy(id[:], body)
@@ -87,7 +87,7 @@ func send(t testing.TB, n *Node, body string, delay time.Duration) {
 	do(t, n, c, content)
 }
 
-// receiveOne is a receive of one message with its own visibility timeout.
+// receiveOne returns a command that receives one message with the given visibility timeout.
 func receiveOne(visibility time.Duration) sqs.ReceiveMessage {
 	return sqs.ReceiveMessage{Queue: queue, MaxMessages: 1, VisibilityTimeout: visibility}
 }
@@ -158,7 +158,7 @@ func TestRestartKeepsMessagesDeadlinesAndCounts(t *testing.T) {
 			id, settings := n.group.id, n.Settings()
 			stop(t, n)
 
-			wall = wall.Add(20 * time.Second) // the lease goes on while the node is down
+			wall = wall.Add(20 * time.Second) // the visibility timeout keeps running while the node is down
 			n = start(t, c)
 			if n.group.id != id || n.Settings().ClusterID != settings.ClusterID {
 				t.Errorf("got raft id %s of cluster %s, want %+v", n.group.id, n.Settings().ClusterID, id)
@@ -186,7 +186,7 @@ func TestRestartKeepsMessagesDeadlinesAndCounts(t *testing.T) {
 	}
 }
 
-// awaitSnapshot waits until a snapshot was taken.
+// awaitSnapshot waits until n has taken at least one snapshot.
 func awaitSnapshot(t *testing.T, n *Node) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); n.Metrics().Snapshots == 0; {
@@ -446,7 +446,7 @@ func TestStatus(t *testing.T) {
 	do(t, n, sns.CreateTopic{Topic: topic})
 	do(t, n, sns.Subscribe{Topic: topic, Subscription: sns.SubscriptionID{1}, Protocol: sns.SQS, Endpoint: "arn:aws:sqs:us-east-1:000000000000:q", Owner: topic.Account})
 	do(t, n, sns.Subscribe{Topic: topic, Subscription: sns.SubscriptionID{2}, Protocol: sns.Email, Endpoint: "me@example.com", Owner: topic.Account, Token: sns.Token{1}})
-	// Without a relay the confirmation fails once; then nothing changes for ten seconds.
+	// Without an SMTP relay, the confirmation email fails once. The statistics then stay constant for ten seconds.
 	for end := time.Now().Add(time.Minute); n.JobCensus()[0].Attempts == 0 && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}

@@ -20,14 +20,14 @@ import (
 	"holdfast.internal/wal"
 )
 
-// crashRun is a cluster on model disks that is led to the point at which all of it crashes.
+// crashRun is a cluster on model disks that a test drives to a chosen state, and then crashes as a whole.
 type crashRun struct {
 	*nodes
-	order []int  // the nodes, the leader of the beginning first
-	base  uint64 // index of the last entry at the beginning
+	order []int  // node indexes, with the initial leader first
+	base  uint64 // index of the last log entry when the run began
 
 	mu        sync.Mutex
-	responded []string // bodies
+	responded []string // bodies of the acknowledged messages
 }
 
 func startCrashRun(t *testing.T, size int) *crashRun {
@@ -40,7 +40,7 @@ func startCrashRun(t *testing.T, size int) *crashRun {
 	return r
 }
 
-// send has a node propose a message, and lets it get as far as it can.
+// send proposes a message on node i in the background, and waits until it can make no more progress.
 func (r *crashRun) send(i int, body string) {
 	r.t.Helper()
 	g := r.list[i].group
@@ -68,8 +68,8 @@ func (r *crashRun) responses() []string {
 	return slices.Clone(r.responded)
 }
 
-// checkClaims expects that whatever a node has applied, shows or has reported as committed is
-// durable on that node and on a majority.
+// checkClaims checks that every entry that a node has applied or reported as committed is durable on that node and on a
+// majority.
 func (r *crashRun) checkClaims() {
 	r.t.Helper()
 	var synced []uint64
@@ -95,13 +95,13 @@ func (r *crashRun) checkClaims() {
 	}
 }
 
-// ofMajority is the highest value that a majority has reached.
+// ofMajority returns the highest value that a majority of values has reached.
 func ofMajority[T cmp.Ordered](values []T) T {
 	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
 }
 
-// crashAndRecover ends all nodes. The majority with the shortest logs returns first and goes on
-// alone. Then all must be admitted, agree, and have each message that was answered, once.
+// crashAndRecover crashes all nodes. The majority with the shortest logs restarts first and continues alone. Then all
+// nodes must rejoin, agree, and have each acknowledged message exactly once.
 func (r *crashRun) crashAndRecover(kept func(*modelDisk) uint64) {
 	r.t.Helper()
 	synctest.Wait()
@@ -127,8 +127,8 @@ func (r *crashRun) crashAndRecover(kept func(*modelDisk) uint64) {
 	r.sameState()
 }
 
-// inCrashes leads a cluster to one point twice: for a power cut, and for kill -9, after which the
-// page cache has what was not synced. Clusters of more than three are killed in the long form only.
+// inCrashes uses lead to drive a cluster to a crash point twice: for a power loss, and for kill -9, after which
+// unsynced writes survive in the page cache. With more than three nodes, kill -9 is tested only in long mode.
 func inCrashes(t *testing.T, name string, size int, lead func(*testing.T, *crashRun)) {
 	for crash, kept := range map[string]func(*modelDisk) uint64{"power": (*modelDisk).synced, "kill": (*modelDisk).written} {
 		if crash == "kill" && size > 3 && !testenv.Long() {
@@ -145,11 +145,11 @@ func inCrashes(t *testing.T, name string, size int, lead func(*testing.T, *crash
 	}
 }
 
-// unreached is the progress of a follower at which nothing arrives.
+// unreached marks, in a crash point, a follower that receives no entries.
 const unreached = -1
 
-// crashPoints lists how far nodes can be with some entries: how many of them each has synced, the
-// leader first. The next one is written, if it has come. Followers are alike, so theirs ascend.
+// crashPoints lists all combinations of how many entries each node has synced, with the leader first. A node has also
+// written the next entry if it has received it. Followers are interchangeable, so their counts are sorted.
 func crashPoints(size, entries int) (points [][]int) {
 	if size == 0 {
 		return [][]int{nil}
@@ -162,7 +162,7 @@ func crashPoints(size, entries int) (points [][]int) {
 			least = point[size-2]
 		}
 		for synced := least; synced <= entries; synced++ {
-			// A leader writes, and so sends, no more than one entry beyond those it has synced.
+			// A leader writes, and therefore sends, at most one entry beyond those it has synced.
 			if size == 1 || synced <= point[0]+1 {
 				points = append(points, append(slices.Clone(point), synced))
 			}
@@ -205,8 +205,7 @@ func TestCrashAtEveryPointOfAnEntry(t *testing.T) {
 	}
 }
 
-// A leader's sync hangs while the leadership passes to another node. The crash comes before that
-// sync ends, or after.
+// A leader's fsync hangs while another node takes over. The cluster crashes before or after that fsync completes.
 func TestCrashAfterALeaderLeftWithATail(t *testing.T) {
 	for name, leave := range map[string]func(r *crashRun, old, next, third int){
 		"it hands over, votes, and is needed as a follower": func(r *crashRun, old, next, third int) {
@@ -247,7 +246,8 @@ func TestCrashAfterALeaderLeftWithATail(t *testing.T) {
 	}
 }
 
-// Raft answers these by its own count, or from the goroutine of the machine.
+// Raft completes these futures by its own quorum count or on the state machine's goroutine. They must still wait for
+// the leader's fsync.
 func TestCrashWhileRaftWaitsForTheLeadersSync(t *testing.T) {
 	for name, ask := range map[string]func(r *crashRun, leader *raft.Raft) raft.Future{
 		"barrier": func(_ *crashRun, leader *raft.Raft) raft.Future { return leader.Barrier(0) },

@@ -54,7 +54,7 @@ func TestOnlyReportsFromANewerStateCount(t *testing.T) {
 			t.Error("a report from another cluster counts")
 		}
 		n.peerAccess.note(n.clusterID(), applied+1000)
-		time.Sleep(2 * pingEvery) // the leader reports nothing, as one of an older release does
+		time.Sleep(2 * pingEvery) // the leader sends no report, like a leader of an older release
 		if !n.PeersEnforce() {
 			t.Error("the report was forgotten before the node caught up")
 		}

@@ -12,8 +12,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestPremisesAreCheckedOnEveryWay: what was let in while access was open meets the switch, at the
-// leader and through its followers.
+// A request that was authorized while access was open fails with ErrOutdated once access control is enforced, both on
+// the leader and through followers.
 func TestPremisesAreCheckedOnEveryWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
@@ -70,8 +70,8 @@ func TestSyncTakesNoEntry(t *testing.T) {
 	})
 }
 
-// TestMemberThatMissedTheGuards: one that starts in a state version without guards must not drop
-// its guard, for the others may enforce by now.
+// A member that restarts at a state version without preconditions must still send them with its commands, because the
+// cluster may have enabled access control meanwhile.
 func TestMemberThatMissedTheGuards(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newNodes(t, 3)

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// applyGate holds up the machine of a node at its next command.
+// applyGate blocks a node's state machine at its next command.
 type applyGate struct {
 	node   *Node
 	opened chan struct{}
@@ -28,8 +28,7 @@ func (g *applyGate) open() {
 	g.node.machine.Watch(nil)
 }
 
-// until lets others run until done, or for so many turns; the bubble's time stands
-// still meanwhile.
+// until yields to other goroutines, at most turns times, until done returns true. Virtual time does not advance.
 func until(turns int, done func() bool) bool {
 	for ; turns > 0 && !done(); turns-- {
 		runtime.Gosched()
@@ -37,9 +36,8 @@ func until(turns int, done func() bool) bool {
 	return done()
 }
 
-// TestStoppedRaftHasRespondedToAll: two entries are on their way, one in the machine
-// and one before it, and so is a barrier, while raft is opened anew. Each gets an
-// answer. A lane or a leader that waited for a lost one would wait for ever.
+// Raft is reopened while a barrier and two entries are pending, one entry being applied and one queued. Every future
+// must complete, or the group committer or a new leader would wait forever.
 func TestStoppedRaftHasRespondedToAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, bubbleConfig())

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// slowBodies calls wait before each read.
+// slowBodies is a body store that calls wait before each read.
 type slowBodies struct {
 	raftfsm.Bodies
 	wait func()
@@ -26,7 +26,7 @@ func (c *nodes) slowReads(i int, wait func()) {
 	c.list[i].bodies.Bodies = slowBodies{c.list[i].bodies.Bodies, wait}
 }
 
-// keepReading has node i begin a read every half second for d.
+// keepReading makes node i start reading a message body every half second, for the duration d.
 func (c *nodes) keepReading(i int, d time.Duration) {
 	n := c.list[i]
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
@@ -43,7 +43,7 @@ func TestLeaderWhoseBodyReadHangsStepsDown(t *testing.T) {
 		one, other := c.others(hung)
 		var reads atomic.Int64
 		c.slowReads(hung, func() {
-			if reads.Add(1) == 1 { // the others succeed, as if they were cached
+			if reads.Add(1) == 1 { // only the first read hangs; later ones succeed, as if cached
 				time.Sleep(hang)
 			}
 		})

@@ -35,8 +35,7 @@ func TestDiskReason(t *testing.T) {
 	}
 }
 
-// A member with a low disk goes on with the others; when it falls behind, it names its
-// disk.
+// A member that is low on disk space keeps up with the cluster. If it falls behind, it gives its disk as a reason.
 func TestLowDiskIsAReasonOfAMember(t *testing.T) {
 	t.Parallel()
 	c := newNodes(t, 3)
@@ -58,18 +57,18 @@ func TestReadiness(t *testing.T) {
 	const behind, alone = "catching up with the leader", "no leader"
 	for i, step := range []struct {
 		after       time.Duration
-		leader, own uint64 // applied, as of a pong of the leader; 0: none comes
+		leader, own uint64 // applied indexes at a ping response; leader is 0 if no response arrives
 		want        []string
 	}{
 		{0, 0, 0, []string{alone, behind}},
 		{0, 100, 90, []string{behind}},
-		{time.Second, 150, 100, nil},              // what the leader had a second ago
-		{lagGrace, 150, 140, nil},                 // not yet too late
-		{time.Second, 160, 141, []string{behind}}, // it is
-		{time.Minute, 900, 500, []string{behind}}, // what it had a minute ago, by a snapshot perhaps
+		{time.Second, 150, 100, nil},              // has reached the leader's index of a second ago
+		{lagGrace, 150, 140, nil},                 // lagging, but still within lagGrace
+		{time.Second, 160, 141, []string{behind}}, // lagGrace has expired
+		{time.Minute, 900, 500, []string{behind}}, // has reached only a minute-old index, as by a snapshot
 		{time.Second, 950, 899, []string{behind}},
 		{time.Second, 980, 900, nil},
-		{time.Minute, 0, 980, []string{alone}}, // nobody leads; nothing is missed
+		{time.Minute, 0, 980, []string{alone}}, // without a leader, the node is not lagging
 		{0, 981, 981, nil},
 	} {
 		if now += step.after; step.leader > 0 {

@@ -30,9 +30,9 @@ func TestLongPoll(t *testing.T) {
 	ownWait := sqs.Attribute{Name: sqs.ReceiveMessageWaitTimeSeconds, Value: "5"}
 	for _, test := range []struct {
 		name      string
-		delay     time.Duration // of a message that is sent first; 0: none
-		leased    time.Duration // a message was received for so long; 0: none
-		sendAfter time.Duration // of a message sent while waiting; 0: none
+		delay     time.Duration // delay of a message sent before the poll; 0 for no such message
+		leased    time.Duration // visibility timeout of a message received earlier; 0 for none
+		sendAfter time.Duration // time into the poll at which a message is sent; 0 for never
 		wait      time.Duration
 		wantAfter time.Duration
 		want      int
@@ -68,7 +68,7 @@ func TestLongPoll(t *testing.T) {
 				if len(d.Messages) != test.want || after != test.wantAfter {
 					t.Errorf("got %d messages after %v, want %d after %v", len(d.Messages), after, test.want, test.wantAfter)
 				}
-				time.Sleep(2 * time.Second) // the sender of the short poll's test
+				time.Sleep(2 * time.Second) // let the sender finish, which outlasts a short poll
 			}, ownWait)
 		})
 	}
@@ -107,8 +107,8 @@ func TestOnlyPollsThatGetMessagesAreProposed(t *testing.T) {
 	for _, test := range []struct {
 		name     string
 		queue    sqs.QueueKey
-		maxima   []int // of the waiting polls, in order
-		messages int   // in a FIFO queue, each has its own group
+		maxima   []int // MaxMessages of each waiting poll, in order
+		messages int   // number of messages sent; in a FIFO queue, each has its own group
 		receives uint64
 	}{
 		{"one batch", queue, []int{10, 10, 10}, 10, 1},
@@ -363,8 +363,8 @@ func TestDeletedQueueLeavesNoLine(t *testing.T) {
 	})
 }
 
-// holdBack has the next receive that is proposed wait for the returned function,
-// which gives the error that it ends with; nil lets it go on.
+// holdBack blocks the next proposed receive until the returned function is called. Passing an error fails the receive
+// with that error, and passing nil lets it proceed.
 func holdBack(n *Node) func(error) {
 	gate, inner := make(chan error), n.line.Propose
 	var held atomic.Bool
@@ -406,8 +406,8 @@ func TestTurnPassesOnWhenReceiveComesBack(t *testing.T) {
 	})
 }
 
-// A receive that is under way may take nothing: it fails, or repeats one that has its
-// messages already. So it is no reason to tell another that the queue is empty.
+// A receive in progress may take no message: it may fail, or be a retry of an earlier receive. It therefore must not
+// cause an empty response to another receive.
 func TestReceiveUnderWayHidesNoMessage(t *testing.T) {
 	for _, wait := range []time.Duration{0, time.Second} {
 		inBubble(t, func(t *testing.T, n *Node) {
@@ -436,7 +436,7 @@ func TestEmptyReceiveKeepsItsPlace(t *testing.T) {
 			}()
 			synctest.Wait()
 		}
-		wait("first") // has its turn, but somebody is faster
+		wait("first") // is woken, but another receive takes the message first
 		wait("second")
 		do(t, n, receiveOne(time.Hour))
 		letGo(nil)
@@ -527,7 +527,7 @@ func TestFullInFlightWindow(t *testing.T) {
 	})
 }
 
-// A parked receive gets its message when the limit of messages in flight is raised.
+// A waiting long poll gets its message when the limit on in-flight messages is raised.
 func TestRaisedInFlightLimitWakes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		config := bubbleConfig()
@@ -539,7 +539,7 @@ func TestRaisedInFlightLimitWakes(t *testing.T) {
 		send(t, n, "second", 0)
 		receive(t, n, 0)
 		var raising sync.WaitGroup
-		defer raising.Wait() // the receive may return before the setting is answered
+		defer raising.Wait() // the receive may return before the settings change does
 		raising.Go(func() {
 			time.Sleep(time.Second)
 			do(t, n, raftfsm.SetSetting{Name: "inflight-limit", Value: "2"})
@@ -552,8 +552,7 @@ func TestRaisedInFlightLimitWakes(t *testing.T) {
 	})
 }
 
-// Whoever waits at a queue that is deleted and made anew in one entry waits at the
-// new one.
+// If a queue is deleted and recreated in one log entry, its long polls continue to wait on the new queue.
 func TestQueueMadeAnewInOneEntry(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		received := make(chan Delivery, 1)
@@ -578,8 +577,7 @@ func TestQueueMadeAnewInOneEntry(t *testing.T) {
 	})
 }
 
-// TestNoWakeUpIsLost has many receivers and senders at once: every message must
-// be received while receivers wait, not after the end of their waits.
+// With many concurrent senders and receivers, every message must wake a long poll before that poll's wait expires.
 func TestNoWakeUpIsLost(t *testing.T) {
 	const receivers, senders, each = 20, 10, 30
 	inBubble(t, func(t *testing.T, n *Node) {
@@ -623,7 +621,7 @@ func TestNoWakeUpIsLost(t *testing.T) {
 	})
 }
 
-// TestLineOfNodeThatLeadsNoMore sends all away at once, and nobody is proposed.
+// When a node loses leadership, its long-poll queue releases all polls at once and proposes no receive.
 func TestLineOfNodeThatLeadsNoMore(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *Node) {
 		moved := make(chan error, 2)

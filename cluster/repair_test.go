@@ -35,7 +35,7 @@ func TestMajorityServesWithoutAnIntactCopy(t *testing.T) {
 						t.Errorf("%s, %s: got %d damaged files and %d lost messages, want 1 and 0", region, s.Node, s.Disk.DamagedFiles, s.Totals.Lost)
 					}
 				}
-				if holderNeedsSnapshot { // which lacks the bodies that only it has
+				if holderNeedsSnapshot { // that snapshot will lack the bodies that only the stopped node has
 					c.fillLog(2)
 					c.snapshotAll()
 				}
@@ -75,7 +75,7 @@ func TestFollowerWithADamagedSnapshotInstallsAnother(t *testing.T) {
 		c.fillLog(c.leader())
 		c.snapshotAll()
 		c.isolate(victim)
-		c.start(victim) // it applies nothing, so it cannot take a snapshot
+		c.start(victim) // isolated, the node applies nothing and so cannot take a snapshot
 		cellOf("snapshots/*/state.bin", "sections").apply(t, c.configs[victim].DataDir)
 		c.await("the scrub finds the damage", 2*damageScrub, func() bool { return c.list[victim].knownDamage().State })
 		c.heal()
@@ -91,7 +91,7 @@ func TestLeaderThatCannotRepairItsSnapshotStepsDown(t *testing.T) {
 		c := template.start(t)
 		victim := c.leader()
 		snapshots := c.list[victim].group.snapshotting
-		snapshots <- struct{}{} // the repair waits
+		snapshots <- struct{}{} // hold the snapshot semaphore, to block the repair
 		defer func() { <-snapshots }()
 		cellOf("snapshots/*/state.bin", "sections").apply(t, c.configs[victim].DataDir)
 		c.start(2)
@@ -209,7 +209,8 @@ func TestMemberThatDoesNotCatchUpIsReported(t *testing.T) {
 	}
 }
 
-// The leader can apply nothing until the follower has the snapshot, and raft takes no snapshot before that.
+// The leader cannot apply entries until the follower has a snapshot, and Raft takes no new snapshot until the leader
+// has applied some. The leader must repair its damaged snapshot anyway.
 func TestLeaderRepairsItsSnapshotBeforeItHasAQuorum(t *testing.T) {
 	t.Parallel()
 	template := newDamageTemplate(t, false, true)
@@ -240,7 +241,7 @@ func TestMissingDirectoryIsRepaired(t *testing.T) {
 	}
 }
 
-// What is lost must not take the rest with it at the next start.
+// Losing some message bodies must not prevent the next start or cost the remaining messages.
 func TestSingleNodeStartsAgainAfterItHasLostBodies(t *testing.T) {
 	t.Parallel()
 	for _, regions := range [][]string{{"truncated"}, {"body", "footer fields"}, {"body", "page entries"}} {

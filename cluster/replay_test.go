@@ -14,7 +14,7 @@ import (
 
 var archivedTopic = sns.TopicKey{Account: queue.Account, Name: "t.fifo"}
 
-// fillArchive makes the queue, and a topic that keeps ten messages for a day.
+// fillArchive creates the test queue and a topic with a one-day archive, and publishes ten messages.
 func fillArchive(t *testing.T, n *Node) {
 	t.Helper()
 	createQueue(t, n)
@@ -54,7 +54,7 @@ func writeSegments(t *testing.T, nodes ...*Node) {
 func TestReplayOverADamagedBody(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		damaged       int // nodes, from the leader on
+		damaged       int // number of nodes with a damaged copy, starting with the leader
 		away, returns bool
 		skipped       []int
 	}{
@@ -64,7 +64,7 @@ func TestReplayOverADamagedBody(t *testing.T) {
 		"it never returns":            {damaged: 2, away: true, skipped: []int{3}},
 	} {
 		if test.away && !test.returns && !testenv.All(t) {
-			continue // five minutes of heartbeats take seconds
+			continue // simulating five minutes of heartbeats takes seconds of real time
 		}
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -116,7 +116,7 @@ func TestReplayWaitsForAdmission(t *testing.T) {
 	})
 }
 
-// The archive alone keeps its bodies over a restart, and gives their disk back when they expire.
+// Bodies that only the archive refers to survive a restart, and their disk space is freed when they expire.
 func TestArchiveOnDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := bubbleConfig()

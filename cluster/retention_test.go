@@ -8,8 +8,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// fillLog sends 14 messages of a MiB, more than three segments of the
-// log, and takes a snapshot.
+// fillLog sends 14 messages of 1 MiB, which fill more than three log segments, and takes a snapshot.
 func fillLog(t *testing.T, n *Node) {
 	t.Helper()
 	for range 14 {
@@ -23,8 +22,7 @@ func fillLog(t *testing.T, n *Node) {
 	}
 }
 
-// What a log has grown to while a snapshot was being sent may have filled the disk:
-// a start gives it back before anything is written.
+// Log retained during a snapshot transfer may have filled the disk, so a start frees it before writing anything.
 func TestStartGivesBackTheLog(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)
@@ -44,7 +42,7 @@ func TestStartGivesBackTheLog(t *testing.T) {
 	}
 }
 
-// A disk below its reserve has the log given back at the next look.
+// When free disk space falls below the reserve, the next disk check frees the retained log.
 func TestScarceDiskGivesBackTheLog(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)
@@ -53,7 +51,7 @@ func TestScarceDiskGivesBackTheLog(t *testing.T) {
 	free.Store(1 << 40)
 	c.FreeDisk = func() (int64, error) { return free.Load(), nil }
 	n := start(t, c)
-	n.stores.Retention.Lowest = func() uint64 { return 1 } // a member that is far behind
+	n.stores.Retention.Lowest = func() uint64 { return 1 } // simulate a member that is far behind
 	createQueue(t, n)
 	fillLog(t, n)
 	free.Store(0)
@@ -63,7 +61,7 @@ func TestScarceDiskGivesBackTheLog(t *testing.T) {
 	}
 }
 
-// Otherwise the log alone could keep a disk below its reserve for good.
+// A node that is low on disk space drops log that no member needs, or the log could keep the disk low forever.
 func TestScarceDiskKeepsNoLogThatNoMemberNeeds(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)
@@ -81,8 +79,7 @@ func TestScarceDiskKeepsNoLogThatNoMemberNeeds(t *testing.T) {
 	}
 }
 
-// The status tells what is on disk, for that is what a trace can see and a follower
-// can get, though raft has deleted some of it.
+// The status reports the oldest entry on disk, even if Raft has deleted it, because traces and followers can read it.
 func TestStatusShowsTheOldestEntryOnDisk(t *testing.T) {
 	t.Parallel()
 	n := start(t, diskConfig(t))
@@ -99,7 +96,7 @@ func TestStatusShowsTheOldestEntryOnDisk(t *testing.T) {
 	}
 }
 
-// A node that restores its own snapshot pins nothing.
+// Restoring the node's own snapshot at startup does not pin the log.
 func TestOwnSnapshotPinsNothing(t *testing.T) {
 	t.Parallel()
 	c := diskConfig(t)

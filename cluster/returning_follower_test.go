@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A follower returns after an outage, and the other one dies. Two of three are up and connected.
+// A follower returns after an outage, and the other follower dies. The two remaining nodes must commit promptly.
 func TestReturningFollowerCountsAtOnce(t *testing.T) {
 	for _, test := range []struct {
 		away                time.Duration
@@ -47,7 +47,7 @@ func TestReturningFollowerCountsAtOnce(t *testing.T) {
 	}
 }
 
-// A follower responds to heartbeats while its appends time out. It recovers, and the other one dies.
+// A follower responds to heartbeats while its appends time out. It recovers just as the other follower dies.
 func TestFollowerThatFailedAppendsCountsAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startOnModelDisks(t, 3)
@@ -55,7 +55,7 @@ func TestFollowerThatFailedAppendsCountsAtOnce(t *testing.T) {
 		back, dead := c.others(leader)
 		c.disk(back).syncUpTo(c.disk(back).written())
 		sendMany(t, c.list[leader], queue, "missed", 5)
-		time.Sleep(65 * time.Second) // raft's longest pause would just have begun
+		time.Sleep(65 * time.Second) // by now, Raft's longest replication backoff would just have begun
 		c.disk(back).release()
 		c.kill(dead)
 		c.expectSend(leader, time.Second)

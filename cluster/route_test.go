@@ -16,8 +16,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// linkCuts are the ways in which a follower and the leader lose each other while the
-// third member hears both.
+// linkCuts lists the ways to cut the link between a follower and the leader while a third member reaches both.
 var linkCuts = []struct {
 	name string
 	cut  func(c *nodes, leader, follower int)
@@ -27,8 +26,7 @@ var linkCuts = []struct {
 	{"nothing passes", func(c *nodes, leader, follower int) { c.cut(leader, follower); c.cut(follower, leader) }},
 }
 
-// acrossCuts runs a test on a cluster in which a follower does not reach the leader
-// any more, once for each way.
+// acrossCuts runs test once for each of linkCuts, on a cluster with that cut between the leader and a follower.
 func acrossCuts(t *testing.T, test func(t *testing.T, c *nodes, leader, follower int)) {
 	t.Helper()
 	for _, l := range linkCuts {
@@ -43,8 +41,8 @@ func acrossCuts(t *testing.T, test func(t *testing.T, c *nodes, leader, follower
 	}
 }
 
-// TestFollowerThatLostTheLeaderServes: its clients see the time until it has noticed
-// the cut, and nothing else; each command is executed once.
+// Clients of a follower that is cut off from the leader see only a delay, until the follower notices the cut. Each
+// command is executed once.
 func TestFollowerThatLostTheLeaderServes(t *testing.T) {
 	acrossCuts(t, func(t *testing.T, c *nodes, leader, follower int) {
 		for i := range 5 {
@@ -74,8 +72,7 @@ func TestFollowerThatLostTheLeaderServes(t *testing.T) {
 	})
 }
 
-// TestPollOfFollowerThatLostTheLeader: it waits at the leader all the same, has its
-// turn there, and gives its place away when its client leaves.
+// A relayed long poll still waits and receives on the leader, and leaves the long-poll queue if its client disconnects.
 func TestPollOfFollowerThatLostTheLeader(t *testing.T) {
 	acrossCuts(t, func(t *testing.T, c *nodes, leader, follower int) {
 		polled := make(chan Delivery, 1)
@@ -120,7 +117,7 @@ func TestPollOfFollowerThatLostTheLeader(t *testing.T) {
 	})
 }
 
-// TestLeavingPollOfFollowerThatLostTheLeader gives up its place in the leader's line.
+// A relayed long poll is removed from the leader's long-poll queue when its context ends.
 func TestLeavingPollOfFollowerThatLostTheLeader(t *testing.T) {
 	acrossCuts(t, func(t *testing.T, c *nodes, leader, follower int) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
@@ -136,7 +133,7 @@ func TestLeavingPollOfFollowerThatLostTheLeader(t *testing.T) {
 	})
 }
 
-// TestPollOfFollowerThatLostTheLeaderEndsEmpty in time.
+// A relayed long poll on an empty queue returns empty at the end of its wait time.
 func TestPollOfFollowerThatLostTheLeaderEndsEmpty(t *testing.T) {
 	acrossCuts(t, func(t *testing.T, c *nodes, _, follower int) {
 		began := time.Now()
@@ -147,8 +144,7 @@ func TestPollOfFollowerThatLostTheLeaderEndsEmpty(t *testing.T) {
 	})
 }
 
-// TestPollOutlivesTheRelay: a poll that waits at the leader through another member
-// and loses both is answered empty in time, for nothing was executed.
+// A relayed long poll that loses both the leader and the relay returns empty on time, because nothing was executed.
 func TestPollOutlivesTheRelay(t *testing.T) {
 	acrossCuts(t, func(t *testing.T, c *nodes, leader, follower int) {
 		polled := make(chan Delivery, 1)
@@ -166,8 +162,7 @@ func TestPollOutlivesTheRelay(t *testing.T) {
 	})
 }
 
-// TestRelayedIsExecutedOnce although the answer of the member between is lost, or
-// the leader dies behind it.
+// A relayed command is executed once, even if the relay's response is lost or the leader dies.
 func TestRelayedIsExecutedOnce(t *testing.T) {
 	acrossCuts(t, func(t *testing.T, c *nodes, leader, follower int) {
 		between := 3 - leader - follower
@@ -208,11 +203,11 @@ func TestRelayedOutcomeIsUnknown(t *testing.T) {
 		linkCuts[2].cut(c, leader, follower)
 		time.Sleep(4 * time.Second)
 		send(t, c.list[follower], "first", 0)
-		c.disk(leader).syncUpTo(c.disk(leader).written()) // the entry is replicated, and the answer waits
+		c.disk(leader).syncUpTo(c.disk(leader).written()) // the entry is replicated, but the response is blocked
 		response := ask(t, c.list[follower], "second")
 		time.Sleep(50 * time.Millisecond)
 		c.isolate(leader)
-		c.disk(between).syncUpTo(c.disk(between).written()) // no new leader serves in time
+		c.disk(between).syncUpTo(c.disk(between).written()) // keep a new leader from serving before the deadline
 		got := <-response
 		c.releaseDisks()
 		c.heal()
@@ -223,8 +218,7 @@ func TestRelayedOutcomeIsUnknown(t *testing.T) {
 	})
 }
 
-// TestRelayGoesOverOneMember: who does not reach the leader itself, or takes the one
-// that asks for the leader, passes nothing on.
+// A member does not relay if it cannot reach the leader directly, or if it believes that the requester is the leader.
 func TestRelayGoesOverOneMember(t *testing.T) {
 	n1, n2, n3 := peer.Target{Name: "n1"}, peer.Target{Name: "n2"}, peer.Target{Name: "n3"}
 	for name, r := range map[string]route{
@@ -243,9 +237,8 @@ func TestRelayGoesOverOneMember(t *testing.T) {
 	}
 }
 
-// TestRelayedIsNotRelayedAgain: whoever is asked in place of the leader is asked to
-// execute, not to pass on, or a request could go round for as long as members disagree
-// about who leads.
+// A relay asks the presumed leader to execute a request, never to relay it again. Otherwise a request could circle for
+// as long as members disagree about the leader.
 func TestRelayedIsNotRelayedAgain(t *testing.T) {
 	open := func(name string) *peer.Port {
 		ln, err := peer.ListenTCP("127.0.0.1:0")
@@ -296,14 +289,14 @@ func TestRelayedIsNotRelayedAgain(t *testing.T) {
 	}
 }
 
-// TestRoute: whose word counts about the leader, and who is asked.
+// The test checks whose information about the leader a node trusts, and which member it sends requests to.
 func TestRoute(t *testing.T) {
 	for _, test := range []struct {
 		name   string
-		leader string // that raft knows, in term 3; "" for none
-		silent bool   // it has answered, and then not for deafAfter
+		leader string // leader that Raft knows in term 3; "" for none
+		silent bool   // the leader responded to pings, then was silent for deafAfter
 		heard  []pong
-		want   string // leader, and the member between
+		want   string // expected leader, and the relay if there is one
 	}{
 		{name: "nobody knows a leader", heard: []pong{{Name: "n2", Term: 3}}},
 		{name: "raft knows", leader: "n4", want: "n4"},
@@ -342,7 +335,7 @@ func TestRoute(t *testing.T) {
 	}
 }
 
-// TestDetourIsLogged once it has lasted, and its end.
+// Relaying through another member is logged once it has lasted for a while, and again when it ends.
 func TestDetourIsLogged(t *testing.T) {
 	var log logBuffer
 	d := detour{log: slog.New(slog.NewTextHandler(&log, nil))}
@@ -351,7 +344,7 @@ func TestDetourIsLogged(t *testing.T) {
 	for i, step := range []struct {
 		at   time.Duration
 		way  route
-		want string // in the only new line; empty: there is none
+		want string // substring of the one new log line; empty if no line is expected
 	}{
 		{time.Hour, straight, ""},
 		{time.Hour + detourNotice - 1, around, ""},
@@ -371,7 +364,7 @@ func TestDetourIsLogged(t *testing.T) {
 	}
 }
 
-// TestHints are followed to members that are heard, if they are news.
+// A node follows a leader hint only if it names a responsive member that is not already on the current route.
 func TestHints(t *testing.T) {
 	m, now := fakeMembers()
 	m.record(pong{Name: "n4"}, 0)
@@ -388,8 +381,7 @@ func TestHints(t *testing.T) {
 	}
 }
 
-// TestFollowersLeaveACutOffLeader as soon as there is another one, whatever they and
-// that one have heard of it last.
+// Followers stop routing to an isolated leader as soon as a new one is elected, regardless of earlier ping results.
 func TestFollowersLeaveACutOffLeader(t *testing.T) {
 	for range 10 {
 		inCluster(t, func(t *testing.T, c *nodes) {

@@ -16,7 +16,7 @@ const (
 	newMasterKey = "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE="
 )
 
-// startWithMasterKeys starts node i, anew if it runs.
+// startWithMasterKeys starts node i with the given master keys, stopping it first if it is running.
 func (c *nodes) startWithMasterKeys(i int, keys ...string) *Node {
 	c.t.Helper()
 	ring, err := keyring.Parse(strings.Join(keys, "\n"))
@@ -30,7 +30,7 @@ func (c *nodes) startWithMasterKeys(i int, keys ...string) *Node {
 	return c.start(i)
 }
 
-// startSealed starts three nodes with the old master key, and the access key "first".
+// startSealed starts three nodes with oldMasterKey, and adds an encrypted access key with the ID "first".
 func startSealed(t *testing.T) *nodes {
 	t.Helper()
 	c := newNodes(t, 3)
@@ -42,7 +42,7 @@ func startSealed(t *testing.T) *nodes {
 	return c
 }
 
-// addSealedKey adds a key through node i, and holds that all nodes open all keys.
+// addSealedKey adds an encrypted access key through node i, and checks that every node can decrypt every key.
 func (c *nodes) addSealedKey(i int, id string) {
 	c.t.Helper()
 	c.awaitApplied()

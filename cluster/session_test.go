@@ -26,7 +26,7 @@ func TestSessionAcknowledgesResponsesOnce(t *testing.T) {
 	four := begin(4, raftfsm.NumberRange{First: 1, Last: 1}, raftfsm.NumberRange{First: 3, Last: 3})
 	five := begin(5)
 	s.end(two, true)
-	s.end(four, false) // nobody knows whether its acknowledgements were heard
+	s.end(four, false) // no response, so the acknowledgments that it carried may not have arrived
 	begin(6, raftfsm.NumberRange{First: 1, Last: 4})
 	s.end(five, true)
 	begin(7, raftfsm.NumberRange{First: 5, Last: 5})
@@ -57,8 +57,7 @@ func TestNoSessionHasNoNumbers(t *testing.T) {
 	}
 }
 
-// A session is given up once, by the first operation that was refused: those that
-// are refused later must not take the next one away.
+// Only the first rejected operation discards a session. Later rejections must not discard the replacement session.
 func TestSessionIsReplacedOnce(t *testing.T) {
 	g := &gateway{renewed: make(chan struct{})}
 	first, second := newSession(), newSession()
@@ -77,14 +76,14 @@ func TestSessionIsReplacedOnce(t *testing.T) {
 	}
 }
 
-// TestRefusalOfNumber: what certainly was not executed begins anew.
+// When a session rejects an operation's number, the operation is retried only if it was certainly not executed.
 func TestRefusalOfNumber(t *testing.T) {
 	for _, test := range []struct {
 		reason      raftfsm.SessionReason
 		maybe       bool
 		want        error
 		keepsNumber bool
-		keepsThis   bool // session
+		keepsThis   bool // whether the session stays in use
 	}{
 		{raftfsm.SessionUnknown, false, errAnew, false, false},
 		{raftfsm.SessionUnknown, true, ErrOutcomeUnknown, true, true},

@@ -23,14 +23,14 @@ import (
 )
 
 const (
-	// simMinute is the test-minute of seeds with alarms. It is about as long as an election.
+	// simMinute is the shortened minute in runs with alarms. It is about as long as an election.
 	simMinute = 2 * time.Second
 
 	simWatchedQueue = "watched"
-	simPagerQueue   = "pager" // gets the notifications, through the topic of the same name
+	simPagerQueue   = "pager" // receives alarm notifications through the topic of the same name
 )
 
-// The metrics of alarms. Each breaches at 1.
+// The metrics that the simulated alarms watch. Each alarm has a threshold of 1.
 var (
 	simGauge   = simQueueMetric(simWatchedQueue, "ApproximateNumberOfMessagesVisible", "Maximum")
 	simCounter = simQueueMetric(simWatchedQueue, "NumberOfMessagesSent", "Sum")
@@ -47,7 +47,7 @@ func simMetricParts() []metricrecorder.Part {
 	return []metricrecorder.Part{sqsmetrics.Part(), {Pins: cloudwatchworker.Pins}}
 }
 
-// simAlarm is an alarm on the newest period of a metric, which notifies simPagerQueue of every state.
+// simAlarm returns an alarm on the latest period of a metric. It notifies simPagerQueue of every state change.
 func simAlarm(stat metricdata.MetricStat, minutes int, treatment cloudwatch.MissingData) cloudwatch.PutAlarm {
 	topic := []string{simARN("sns", simPagerQueue)}
 	stat.Period = 60 * minutes
@@ -64,14 +64,14 @@ func simAlarmResources() []raftfsm.Command {
 	return append(simSubscriber{topic: simPagerQueue, name: simPagerQueue}.create(100), sqs.CreateQueue{Queue: simQueueKey(simWatchedQueue)})
 }
 
-// simAlarms is the alarms of a seed, and the clients that make their metrics rise, fall and stop.
+// simAlarms holds the alarms of a run, and drives the clients that make their metrics rise, fall and stop.
 type simAlarms struct {
 	w      *simWorld
 	load   *simLoad
-	alarms []cloudwatch.PutAlarm // none in a seed without alarms
+	alarms []cloudwatch.PutAlarm // empty in a run without alarms
 }
 
-// newSimAlarms chooses alarms for half of the seeds that start at a state version that has them.
+// newSimAlarms chooses the alarms of a run. Half of the seeds whose initial state version supports alarms get any.
 func newSimAlarms(w *simWorld, load *simLoad) *simAlarms {
 	s, r := &simAlarms{w: w, load: load}, w.random("alarms")
 	if w.plan.version < servicesVersion || r.IntN(2) == 0 {
@@ -104,7 +104,7 @@ func (s *simAlarms) setUp() error {
 	return c.runAll(commands...)
 }
 
-// simPhase is what the clients do to the metrics.
+// simPhase selects whether the clients currently drive the metrics above the alarm threshold or below it.
 type simPhase int
 
 const (
@@ -113,7 +113,7 @@ const (
 	simSilent // like simHealthy, but the custom metric has no data
 )
 
-// run acts in the middle of each minute until ctx is done, and waits for the last requests.
+// run updates the metrics in the middle of each minute until ctx is done, then waits for outstanding requests.
 func (s *simAlarms) run(ctx context.Context) {
 	var clients sync.WaitGroup
 	defer clients.Wait()
@@ -158,7 +158,7 @@ func (s *simAlarms) setState(c *simClient) {
 	})
 }
 
-// settle needs a cluster without faults. Every alarm must fire, and then recover.
+// settle checks that every alarm can fire and then recover. All faults must have ended.
 func (s *simAlarms) settle() {
 	c := s.load.newClient()
 	for _, goal := range []struct {
@@ -183,15 +183,15 @@ func (s *simAlarms) settle() {
 	}
 }
 
-// simNotice is a transition, as both the history and a notification describe it.
+// simNotice is an alarm transition, reduced to the fields that the history and the notification share.
 type simNotice struct {
 	AlarmName                    string
 	OldStateValue, NewStateValue cloudwatch.StateValue
 	NewStateReason               string
 }
 
-// simTransitions returns the transitions in the history, oldest first. It fails unless simPagerQueue has
-// a notification for each, and nothing else.
+// simTransitions returns the alarm transitions in the history, oldest first. It returns an error unless simPagerQueue
+// holds exactly one notification for each.
 func simTransitions(v raftfsm.View) (transitions []cloudwatch.HistoryItem, _ error) {
 	var notified []simNotice
 	for m := range v.Queues().PeekAll(simQueueKey(simPagerQueue), v.Now()) {
@@ -221,8 +221,8 @@ func simTransitions(v raftfsm.View) (transitions []cloudwatch.HistoryItem, _ err
 	return transitions, nil
 }
 
-// check judges all transitions of the run. Wrong wall clocks can move cluster time, by which minutes
-// count, so their seeds skip the comparison with the true metrics.
+// check verifies all alarm transitions of the run. Clock skew can shift cluster time and thus the minute boundaries, so
+// if skewed is set, the transitions are not compared with the expected metric values.
 func (s *simAlarms) check(skewed bool) {
 	if len(s.alarms) == 0 {
 		return

@@ -22,7 +22,7 @@ type simAudit struct {
 
 	mu       sync.Mutex
 	requests []*simAudited
-	newest   []simAcknowledged // each response with a higher index than all before it
+	newest   []simAcknowledged // the responses that raised the highest acknowledged index, in order
 }
 
 type simAcknowledged struct {
@@ -30,30 +30,30 @@ type simAcknowledged struct {
 	at    time.Duration
 }
 
-// simAudited is one request. Its times are by simWorld.now.
+// simAudited is one request that the audit recorded. Its times come from simWorld.now.
 type simAudited struct {
 	node    string
 	command raftfsm.Command
 	key     string
 	began   time.Duration
-	floor   uint64 // the highest index in any response before it began
+	floor   uint64 // highest log index acknowledged before this request began
 
 	ended    time.Duration
 	err      error // ErrOutcomeUnknown until a node that has not crashed responds
 	outcome  raftfsm.Outcome
-	poll     *line.Poll // if it was made with Node.Poll
-	contents [][]byte   // of the messages of a poll
-	draining bool       // its node was shutting down, or had been removed, when it responded
+	poll     *line.Poll // set only for a Node.Poll request
+	contents [][]byte   // contents of the messages that a poll returned
+	draining bool       // the node was shutting down or had been removed when it responded
 }
 
 func (r *simAudited) String() string {
 	return fmt.Sprintf("%T %.200s at %s from %v to %v (entry %d)", r.command, fmt.Sprintf("%+v", r.command), r.node, r.began, r.ended, r.outcome.Index)
 }
 
-// simKey identifies a command in the log, without its preconditions and bodies.
+// simKey returns a key for finding a command in the log. The key omits preconditions and message bodies.
 func simKey(c raftfsm.Command) string {
 	bare, _ := raftfsm.Unguard(c)
-	encoded, _ := simServices.AppendRead(nil, bare) // a command that cannot be encoded fails its request
+	encoded, _ := simServices.AppendRead(nil, bare) // an encoding error also fails the request itself
 	return string(encoded)
 }
 
@@ -66,7 +66,7 @@ func simAuditOf(ctx context.Context) *simAudit {
 	return a
 }
 
-// acknowledgedBy returns the highest index in a response up to a time.
+// acknowledgedBy returns the highest log index that any response had carried by the given time.
 func (a *simAudit) acknowledgedBy(at time.Duration) uint64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -76,7 +76,7 @@ func (a *simAudit) acknowledgedBy(at time.Duration) uint64 {
 	return 0
 }
 
-// record calls request, which puts the response into its argument.
+// record adds a request to the audit and runs it. The request function stores the response in its argument.
 func (a *simAudit) record(n *Node, c raftfsm.Command, request func(*simAudited)) {
 	if a == nil {
 		request(new(simAudited))
@@ -102,7 +102,7 @@ func (a *simAudit) record(n *Node, c raftfsm.Command, request func(*simAudited))
 	}
 }
 
-// do is Node.Do.
+// do calls Node.Do and records the request and its response.
 func (a *simAudit) do(ctx context.Context, n *Node, c raftfsm.Command, bodies ...[]byte) (outcome raftfsm.Outcome, err error) {
 	a.record(n, c, func(r *simAudited) {
 		outcome, err = n.Do(ctx, c, bodies...)
@@ -111,9 +111,9 @@ func (a *simAudit) do(ctx context.Context, n *Node, c raftfsm.Command, bodies ..
 	return outcome, err
 }
 
-// poll is Node.Poll.
+// poll calls Node.Poll and records the request and its response.
 func (a *simAudit) poll(ctx context.Context, n *Node, p line.Poll) (d Delivery, err error) {
-	if p.Command.AttemptID == "" { // timeouts have whole milliseconds, so the rest can identify the receive in the log
+	if p.Command.AttemptID == "" { // tag the receive for the log with a sub-millisecond value, which timeouts ignore
 		p.Command.VisibilityTimeout += time.Duration(time.Now().UnixNano() % int64(time.Millisecond))
 	}
 	p.Command.Short = p.Wait == 0
@@ -128,7 +128,7 @@ func (a *simAudit) poll(ctx context.Context, n *Node, p line.Poll) (d Delivery, 
 		case err != nil && d.Index > 0:
 			r.outcome.Err, r.err = err, nil
 		case err == nil && len(d.Messages) == 0 && (ctx.Err() != nil || p.Alive != nil && !p.Alive()):
-			r.err = ErrOutcomeUnknown // the response to a client that has left is empty in any case
+			r.err = ErrOutcomeUnknown // a disconnected client always gets an empty response
 		default:
 			r.outcome.Result = result
 		}
@@ -140,10 +140,10 @@ func (a *simAudit) poll(ctx context.Context, n *Node, p line.Poll) (d Delivery, 
 type simOperation struct {
 	entry   *simEntry
 	origin  raftfsm.Origin
-	command raftfsm.Command // without its preconditions
+	command raftfsm.Command // the command with its preconditions stripped
 	outcome *raftfsm.Outcome
 
-	repeatedInEntry bool // so the index of its outcome does not tell that it is a repetition
+	repeatedInEntry bool // duplicates an operation in the same entry, which the outcome's index cannot show
 }
 
 func (o *simOperation) String() string {
@@ -161,8 +161,8 @@ func (o *simOperation) tookEffect() bool {
 	return o.outcome.Err == nil && !o.isRepetition() && (!isReceive || len(received.Messages) > 0)
 }
 
-// repeats reports whether the operation has the origin and the outcome of an earlier one. A second
-// execution with an equal outcome looks the same here; only the models of the services can see it.
+// repeats reports whether o has the same origin and outcome as earlier. It cannot detect a second execution with an
+// equal outcome; only the service models can.
 func (o *simOperation) repeats(earlier *simOperation) bool {
 	return o.sharesOrigin(earlier) && simOutcomeDiff(o.outcome, earlier.outcome) == ""
 }
@@ -172,23 +172,23 @@ func (o *simOperation) sharesOrigin(other *simOperation) bool {
 	return o.origin.Session != 0 && o.origin.Session == other.origin.Session && o.origin.Number == other.origin.Number
 }
 
-// simOutcomeDiff compares the results and the errors.
+// simOutcomeDiff describes how the results or errors of two outcomes differ, or returns "" if they are equal.
 func simOutcomeDiff(got, want *raftfsm.Outcome) string {
 	return simDiff(raftfsm.Outcome{Result: got.Result, Err: got.Err}, raftfsm.Outcome{Result: want.Result, Err: want.Err})
 }
 
-// simAuditCheck is one pass over the requests.
+// simAuditCheck holds the state of one pass that checks the recorded requests against the log.
 type simAuditCheck struct {
 	*simAudit
-	operations map[string][]*simOperation // by key, in the order of the log
-	claimed    map[*simOperation]bool     // a client has got its outcome
-	reads      map[uint64][]*simAudited   // by index: the responses that no operation explains
-	superseded map[uint64][]*simOperation // by index: the earlier copies of the receives that this entry executes again
-	emptyPolls []*simAudited              // short polls that were served without an entry, and are not yet explained
+	operations map[string][]*simOperation // by simKey, in log order
+	claimed    map[*simOperation]bool     // operations whose outcome a client received
+	reads      map[uint64][]*simAudited   // responses that match no logged operation, by log index
+	superseded map[uint64][]*simOperation // earlier executions of the receives that an entry re-executes, by its index
+	emptyPolls []*simAudited              // empty short polls without a log entry, not yet matched to a state
 }
 
-// check judges all that needs no state. No client may be running. The caller then passes every
-// state of the log to checkReads, and calls finish.
+// check runs the checks that need no state machine. No client may be running. The caller must then call checkReads
+// after replaying each entry, and finally finish.
 func (a *simAudit) check(entries []*simEntry) *simAuditCheck {
 	c := &simAuditCheck{
 		simAudit: a, operations: map[string][]*simOperation{}, claimed: map[*simOperation]bool{},
@@ -212,7 +212,7 @@ func (a *simAudit) check(entries []*simEntry) *simAuditCheck {
 			a.w.reach("response: outcome unknown, or none")
 		case errors.Is(r.err, ErrNoLeader) && !errors.Is(r.err, errReadNotServed):
 			a.w.reach("response: not applied")
-		case strings.Contains(r.err.Error(), "the cluster has no member with that name"): // the client's node has left
+		case strings.Contains(r.err.Error(), "the cluster has no member with that name"): // the client's node was removed
 		default:
 			a.w.failf("response: %v failed: %v", r, r.err)
 		}
@@ -223,7 +223,7 @@ func (a *simAudit) check(entries []*simEntry) *simAuditCheck {
 	return c
 }
 
-// checkResponse finds the operation that explains a response, or leaves the response to checkReads.
+// checkResponse finds the logged operation that produced a response, or defers the response to checkReads.
 func (c *simAuditCheck) checkResponse(r *simAudited) {
 	operations, diff := c.operations[r.key], ""
 	var found *simOperation
@@ -263,8 +263,8 @@ func (r *simAudited) isNotApplied() bool {
 	return errors.Is(r.err, ErrNoLeader) || errors.Is(r.err, ErrOverloaded)
 }
 
-// mayEndEarly reports whether a long poll may be empty before its wait is over. It does not wait if its
-// attempt ID is known, or if its queue is created while it is on its way.
+// mayEndEarly reports whether a long poll may return empty before its wait time is over. That is allowed if its node is
+// draining, its attempt ID may be known already, or its queue may be created while the poll is in flight.
 func (r *simAudited) mayEndEarly() bool {
 	return r.draining || r.poll.Command.AttemptID != "" || r.poll.Command.Queue.Name == simScratchQueue
 }
@@ -290,20 +290,20 @@ func (r *simAudited) diff(want *raftfsm.Outcome) string {
 			kept = append(kept, all[i])
 		}
 	}
-	if size > smallContents { // they are read again, without those that are gone by then
+	if size > smallContents { // large bodies are fetched separately, which omits messages deleted meanwhile
 		return simDiff(got, kept)
 	}
 	return simDiff(got, all)
 }
 
-// checkExecutions takes all requests with one key. Each execution needs a request of its own: one
-// that got its outcome, or one whose outcome is unknown.
+// checkExecutions checks the requests that share one simKey. Each execution in the log must match a distinct request,
+// which either received that outcome or has an unknown outcome.
 func (c *simAuditCheck) checkExecutions(requests []*simAudited) {
 	unknown := slices.DeleteFunc(slices.Clone(requests), func(r *simAudited) bool { return r.err == nil || r.isNotApplied() })
 	operations := c.operations[requests[0].key]
 	for i, o := range operations {
-		// A repetition gets the stored result. A receive is executed again if that result is empty or its
-		// messages are no longer in flight, and such a copy may arrive after the client has its response.
+		// A retry normally gets the stored result. A receive, however, is executed again if that result is empty or its
+		// messages are no longer in flight, and such a retry may arrive after the client has its response.
 		_, isReceive := o.command.(sqs.ReceiveMessage)
 		isCopy := func(other *simOperation) bool { return isReceive && o.sharesOrigin(other) }
 		for _, earlier := range operations[:i] {
@@ -328,7 +328,7 @@ func (c *simAuditCheck) checkExecutions(requests []*simAudited) {
 	}
 }
 
-// checkSuperseded fails if an entry has executed a receive again while an earlier copy still had a message in flight.
+// checkSuperseded fails the run if e re-executed a receive whose earlier execution still had a message in flight.
 func (c *simAuditCheck) checkSuperseded(m *raftfsm.Machine, e *simEntry) {
 	for _, o := range c.superseded[e.Index] {
 		var held bool
@@ -344,7 +344,8 @@ func (c *simAuditCheck) checkSuperseded(m *raftfsm.Machine, e *simEntry) {
 	}
 }
 
-// checkReads takes a machine that has replayed the log up to an entry. Next is the entry after it, or nil.
+// checkReads checks the reads served at entry e against m, which has replayed the log up to e. next is the following
+// entry, or nil.
 func (c *simAuditCheck) checkReads(m *raftfsm.Machine, e, next *simEntry) {
 	for _, r := range c.reads[e.Index] {
 		want, err := m.Read(0, m.Sendable(r.command))
@@ -359,7 +360,7 @@ func (c *simAuditCheck) checkReads(m *raftfsm.Machine, e, next *simEntry) {
 	}
 	delete(c.reads, e.Index)
 
-	// An empty receive may be based on a state that is as old as the leader lease.
+	// An empty receive may be based on state that is stale by up to the length of the leader lease.
 	c.emptyPolls = slices.DeleteFunc(c.emptyPolls, func(r *simAudited) (explained bool) {
 		if next != nil && next.Index <= c.acknowledgedBy(r.began-leaseLength) {
 			return false
@@ -375,7 +376,7 @@ func (c *simAuditCheck) checkReads(m *raftfsm.Machine, e, next *simEntry) {
 	})
 }
 
-// simTimeless removes from a result what depends on the time of the read, which a client does not learn.
+// simTimeless strips the parts of a result that depend on the exact time of the read, which the client cannot know.
 func simTimeless(result raftfsm.Result) raftfsm.Result {
 	if r, ok := result.(sqs.GetQueueAttributesResult); ok {
 		r.Visible, r.InFlight, r.Delayed = r.Visible+r.InFlight+r.Delayed, 0, 0

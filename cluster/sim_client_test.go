@@ -20,24 +20,24 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simClient is one process of a history. It calls Node as httpapi does, and records every
-// request and response. Only roles retry.
+// simClient is one client (a "process") in a history. It calls Node as httpapi does, and records every request and
+// response. Retrying is left to the simRole that drives it.
 type simClient struct {
 	load    *simLoad
 	process int
 	phase   string
 	random  *rand.Rand
-	bodies  int // made so far
+	bodies  int // number of message bodies generated so far
 
-	timeout       time.Duration // how long it waits for a response, beyond the wait of a long poll
-	node          *Node         // gets its requests while it runs; nil: any
-	losesResponse bool          // of its next request
+	timeout       time.Duration // response timeout, in addition to a long poll's wait time
+	node          *Node         // preferred node, used while it is running; nil for any node
+	losesResponse bool          // drop the response to the next request
 }
 
 const (
 	simAccount = "000000000000"
 
-	// Impatient clients give up before the longest request timeout. Patient ones outwait it.
+	// The short client timeout is below the longest request timeout of a node, and the long one is above it.
 	simShortTimeout = 5 * time.Second
 	simLongTimeout  = 15 * time.Second
 )
@@ -45,8 +45,8 @@ const (
 func simQueueKey(name string) sqs.QueueKey { return sqs.QueueKey{Account: simAccount, Name: name} }
 func simTopicKey(name string) sns.TopicKey { return sns.TopicKey{Account: simAccount, Name: name} }
 
-// simRequest makes one request to a node, and puts the results into its entries: one, unless it
-// is a batch. An entry has succeeded unless the request returns an error, or gives it to simFail.
+// simRequest makes one request to n and stores the results in entries, which has one element unless the request is a
+// batch. An entry counts as successful unless the request returns an error or calls simFail on it.
 type simRequest func(ctx context.Context, n *Node, entries []history.Operation) error
 
 // record makes a request to a random running node, and adds it to the history.
@@ -61,9 +61,9 @@ func (c *simClient) record(request simRequest, entries ...history.Operation) []h
 	return entries
 }
 
-// call is record without the history.
+// call makes a request like record, but does not add it to the history.
 func (c *simClient) call(request simRequest, entries []history.Operation) []history.Operation {
-	// The checkers order operations by time, so neither direction may take none.
+	// The checkers order operations by time, so both the request and the response must take nonzero time.
 	c.travel()
 	defer c.travel()
 	lost := c.losesResponse
@@ -93,7 +93,7 @@ func (c *simClient) call(request simRequest, entries []history.Operation) []hist
 	return response
 }
 
-// retry repeats a request outside the history until it succeeds, and returns the last result.
+// retry repeats a request until it succeeds, without recording it in the history, and returns the last result.
 func (c *simClient) retry(request simRequest) (o history.Operation) {
 	simRetry(func() bool {
 		o = c.call(request, make([]history.Operation, 1))[0]
@@ -114,7 +114,7 @@ func (c *simClient) runAll(commands ...raftfsm.Command) error {
 
 func (c *simClient) travel() { time.Sleep(time.Duration(100+c.random.IntN(900)) * time.Microsecond) }
 
-// simFail notes in o what an error tells a client.
+// simFail sets the outcome, HTTP status and error code of o to what a client would see for err.
 func simFail(o *history.Operation, err error) {
 	o.Outcome, o.Status, o.Error = history.Info, http.StatusInternalServerError, err.Error()
 	if e, ok := errors.AsType[*sqs.Error](err); ok {
@@ -143,7 +143,7 @@ func simDo[R any](ctx context.Context, n *Node, entries []history.Operation, c r
 	return result, cmp.Or(err, outcome.Err)
 }
 
-// simCommand is the request of a command whose result is not needed.
+// simCommand returns a simRequest that runs a command and discards its result.
 func simCommand(c raftfsm.Command, bodies ...[]byte) simRequest {
 	return func(ctx context.Context, n *Node, entries []history.Operation) error {
 		_, err := simDo[any](ctx, n, entries, c, bodies...)
@@ -170,7 +170,7 @@ func (c *simClient) newMessageID() (id [16]byte) {
 
 func simUUID(id [16]byte) string { return sns.MessageID(id).String() }
 
-// simSequence is a SequenceNumber in the format of a topic. Standard queues and topics have none.
+// simSequence formats a sequence number as an SNS topic does. It returns "" for standard queues and topics.
 func simSequence(name string, number uint64) history.Sequence {
 	if !sqs.IsFIFO(name) {
 		return ""
@@ -178,14 +178,14 @@ func simSequence(name string, number uint64) history.Sequence {
 	return history.Sequence(sns.SequenceText(number))
 }
 
-// simDraft is a message without its body.
+// simDraft holds the parameters of a message to send, except for its body.
 type simDraft struct {
 	group, dedupID string        // FIFO queues and topics only
 	delay          time.Duration // queues only
-	level          int           // topics only
+	level          int           // "level" attribute for filter policies; topics only
 }
 
-// send sends the drafts with new bodies, and reports whether it knows that they are stored.
+// send sends one message per draft, each with a new body, and reports whether the send was acknowledged.
 func (c *simClient) send(queue string, drafts ...simDraft) bool {
 	command := sqs.SendMessageBatch{Queue: simQueueKey(queue)}
 	var entries []history.Operation
@@ -212,7 +212,7 @@ func (c *simClient) send(queue string, drafts ...simDraft) bool {
 	})
 }
 
-// publish is send for a topic.
+// publish is like send, but publishes the drafts to a topic.
 func (c *simClient) publish(topic string, drafts ...simDraft) bool {
 	command := sns.PublishBatch{Topic: simTopicKey(topic), Single: len(drafts) == 1}
 	var entries []history.Operation
@@ -244,7 +244,7 @@ func (c *simClient) produce(entries []history.Operation, request simRequest) boo
 	return entries[0].Outcome == history.OK
 }
 
-// receive makes the Receive or Collect that o describes. The client keeps every handle for good.
+// receive performs the Receive or Collect operation that o describes, and keeps every receipt handle for later reuse.
 func (c *simClient) receive(o history.Operation) history.Operation {
 	command := sqs.ReceiveMessage{Queue: simQueueKey(o.Queue), MaxMessages: o.Max, VisibilityTimeout: o.Visibility, AttemptID: o.Attempt}
 	var received Delivery
@@ -263,7 +263,8 @@ func (c *simClient) receive(o history.Operation) history.Operation {
 	return o
 }
 
-// simDelivery leaves the body of unreadable content empty, which the checkers report.
+// simDelivery converts a received message for the history. Unreadable content yields an empty body, which the checkers
+// report.
 func simDelivery(o history.Operation, m Message) history.Delivery {
 	content, _ := sqs.ParseContent(m.Content)
 	d := history.Delivery{
@@ -295,7 +296,7 @@ func (c *simClient) changeVisibility(queue string, timeout time.Duration, handle
 	})
 }
 
-// useHandles does o with each handle, in batches of the size that the load allows.
+// useHandles performs operation o on each receipt handle, in batches of at most simLoad.batchSize.
 func (c *simClient) useHandles(o history.Operation, handles []string, command func([]sqs.Receipt) raftfsm.Command) {
 	request := func(ctx context.Context, n *Node, entries []history.Operation) error {
 		if err := n.AwaitFormed(ctx); err != nil {

@@ -16,10 +16,10 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simSource is a queue on which queue controls are used. Each has a dead-letter queue.
+// simSource is a queue on which the queue controls (pause, park, defer) are tested. It has a dead-letter queue.
 type simSource struct {
 	name   string
-	mapped bool // event source mappings consume it, and no client does
+	mapped bool // consumed by event source mappings instead of clients
 }
 
 var simSources = []simSource{{"mapped", true}, {"mapped.fifo", true}, {"controlled", false}, {"controlled.fifo", false}}
@@ -32,16 +32,17 @@ const (
 	simSourceGroups    = 3
 )
 
-// simConsumerPlan is what a seed chooses for queue controls and event source mappings.
+// simConsumerPlan holds a run's random choices for queue controls and event source mappings.
 type simConsumerPlan struct {
 	sources      []simSource
-	parkAfter    int // ParkAfterReceives
-	concurrency  int // of the function
+	parkAfter    int // value of the ParkAfterReceives attribute
+	concurrency  int // value of the lambda-concurrency setting
 	itemFailures bool
 	filter       bool
 }
 
-// newSimConsumerPlan chooses no sources for an old state version, nor for a third of the other seeds.
+// newSimConsumerPlan derives a plan from the seed. The plan has no source queues if the state version lacks queue
+// controls, and in a third of the other runs.
 func newSimConsumerPlan(seed uint64, version uint32) (plan simConsumerPlan) {
 	r := simLoadRandom(seed, "consumers", 0)
 	if version < sqs.ControlsVersion || r.IntN(3) == 0 {
@@ -55,21 +56,21 @@ func newSimConsumerPlan(seed uint64, version uint32) (plan simConsumerPlan) {
 	return plan
 }
 
-// simConsumers are the users of queue controls and event source mappings on one cluster. The
-// harness's checkers cannot follow receive counts that fall, so a simLedger judges their history.
+// simConsumers drives the clients of queue controls and event source mappings on one cluster. The history checkers
+// cannot handle receive counts that decrease, so a simLedger checks these clients instead.
 type simConsumers struct {
 	simConsumerPlan
 	load    *simLoad
 	reach   func(state string)
-	elected chan struct{} // see noteElection
+	elected chan struct{} // signaled by noteElection after each leader election
 
 	mu       sync.Mutex
-	handled  map[string]time.Time // by message ID: when a consumer or the function first finished it
+	handled  map[string]time.Time // time at which each message ID was first processed successfully
 	calls    []*simCall
-	mappings map[string]*simMapping // by UUID: those that a read has shown
-	healthy  bool                   // the function no longer fails
+	mappings map[string]*simMapping // mappings that a read has returned, by UUID
+	healthy  bool                   // when set, calls of the Lambda function always succeed
 	paused   bool                   // a restore has paused the mappings
-	err      error                  // the first violation that needs no ledger
+	err      error                  // first violation found without the ledger
 }
 
 func newSimConsumers(plan simConsumerPlan, load *simLoad, reach func(string)) *simConsumers {
@@ -85,7 +86,7 @@ func (s *simConsumers) locked(f func()) {
 	f()
 }
 
-// markHandled allows the deletion of a message from now on.
+// markHandled records that a message was processed successfully, so that deleting it is valid from now on.
 func (s *simConsumers) markHandled(id string) {
 	s.locked(func() { s.handled[id] = cmp.Or(s.handled[id], time.Now()) })
 }
@@ -123,7 +124,7 @@ func (s *simConsumers) setUp() error {
 	return nil
 }
 
-// run runs the clients until ctx is done, and waits for their last requests.
+// run runs the clients until ctx is done, then waits for their outstanding requests.
 func (s *simConsumers) run(ctx context.Context) {
 	var roles []simRole
 	var operators sync.WaitGroup
@@ -145,7 +146,7 @@ func (s *simConsumers) run(ctx context.Context) {
 		}
 	}
 	if len(roles) > 0 {
-		s.load.play(ctx, roles, 6*time.Second/time.Duration(len(roles))) // a weight of 6 is one visit a second
+		s.load.play(ctx, roles, 6*time.Second/time.Duration(len(roles))) // a role with weight 6 runs once a second
 	}
 }
 
@@ -161,7 +162,7 @@ func (s *simConsumers) produce(c *simClient, source simSource) {
 
 func (c *simClient) sourceGroup() string { return fmt.Sprint("g", c.random.IntN(simSourceGroups)) }
 
-// do makes one request outside the history. The ledger learns from the log what it did.
+// do makes one request without recording it in the history, and reports whether it succeeded.
 func (c *simClient) do(request simRequest) bool {
 	return c.call(request, make([]history.Operation, 1))[0].Outcome == history.OK
 }
@@ -178,7 +179,7 @@ func simPause(source simSource, until string) simRequest {
 
 func (s *simConsumers) parkOrUnpark(c *simClient, source simSource) {
 	head := oneOf(c.random, sqs.HeadRetry, sqs.HeadRetry, sqs.HeadDeadLetter, sqs.HeadDelete)
-	if source.mapped && head == sqs.HeadDelete { // so every deletion there is the poller's
+	if source.mapped && head == sqs.HeadDelete { // on a mapped queue, only the poller may delete
 		head = sqs.HeadRetry
 	}
 	c.do(simCommand(oneOf[raftfsm.Command](c.random,
@@ -200,7 +201,7 @@ func (s *simConsumers) consume(c *simClient, source simSource) {
 			c.delete(source.name, m.Handle)
 		case n < 15:
 			c.control(source, history.Defer, sqs.ActionDefer, m.Handle)
-			if c.random.IntN(2) == 0 { // again, at once or when the message may have another consumer
+			if c.random.IntN(2) == 0 { // defer again, at once or when another consumer may have the message
 				time.Sleep(oneOf(c.random, 0, c.seconds(1, 3)))
 				c.control(source, history.Defer, sqs.ActionDefer, m.Handle)
 			}
@@ -222,8 +223,8 @@ func (c *simClient) control(source simSource, kind history.Kind, action sqs.Mess
 // simProgressLimit covers the poller's longest backoff (30 s), a visibility timeout, and the backlog.
 const simProgressLimit = time.Minute
 
-// drain needs a cluster without faults. The queues must become empty, including a new message, and
-// each mapping must complete its transition.
+// drain checks that the queues become empty, even after one more send, and that each mapping completes its state
+// transition. All faults must have ended.
 func (s *simConsumers) drain() error {
 	s.locked(func() { s.healthy = true })
 	for _, source := range s.sources {
@@ -242,8 +243,8 @@ func (s *simConsumers) drain() error {
 	}
 }
 
-// drainStep returns what is left to do. It changes only what holds messages back, since any other
-// command could wake a poller that is stuck.
+// drainStep returns an error that describes what is left to drain. It sends only commands that unblock messages,
+// because any other command could wake a stuck poller and hide the bug.
 func (s *simConsumers) drainStep(c *simClient, source simSource) error {
 	var messages []sqs.Peeked
 	var paused bool
@@ -278,7 +279,7 @@ func (s *simConsumers) drainStep(c *simClient, source simSource) error {
 	return fmt.Errorf("%s still has %d messages", source.name, len(messages))
 }
 
-// simView is the request that views the current state.
+// simView returns a simRequest that waits for the node to catch up, and then calls f with its state.
 func simView(f func(raftfsm.View)) simRequest {
 	return func(ctx context.Context, n *Node, _ []history.Operation) error {
 		err := n.CatchUp(ctx)
@@ -289,8 +290,8 @@ func simView(f func(raftfsm.View)) simRequest {
 	}
 }
 
-// checkRestored checks a node that was restored from a backup, whose contents the ledger describes.
-// Its mappings must wait until they are resumed, and then process all that the backup has.
+// checkRestored checks a node restored from a backup whose contents ledger describes. The node's mappings must stay
+// idle until they are resumed, and then process every message in the backup.
 func (s *simConsumers) checkRestored(n *Node, ledger *simLedger) error {
 	ledger.forgetRemoved()
 	time.Sleep(time.Second)

@@ -31,10 +31,10 @@ func TestSimulatedStoresBehaveLikeADataDirectory(t *testing.T) {
 	}
 
 	w := newSimWorld(t, seed)
-	w.plan.retainedEntries = math.MaxInt // a log this small is retained whole
+	w.plan.retainedEntries = math.MaxInt // the real store never compacts a log this small
 	p := &simProcess{simMember: &simMember{w: w, name: "n1", disk: w.raft.newDisk("n1")}, traps: map[simPoint]simTrap{}}
 	p.ctx, p.cancel = context.WithCancel(t.Context())
-	p.cancel() // the stores of a crashed process have no delays, and do not check Raft's invariants
+	p.cancel() // mark the process as crashed, which disables store delays and Raft invariant checks
 	simulated := storesDriver{random: rand.New(rand.NewPCG(seed, 0))}
 	simulated.restart = func() error {
 		if p.stores != nil {
@@ -61,7 +61,7 @@ func TestSimulatedStoresBehaveLikeADataDirectory(t *testing.T) {
 	}
 }
 
-// storesDriver calls stores at random, in the ways that raft does.
+// storesDriver makes random calls to a node's stores, following the patterns that Raft uses.
 type storesDriver struct {
 	*store.Stores
 	random     *rand.Rand
@@ -126,11 +126,11 @@ func (d *storesDriver) snapshot(index uint64) error {
 	if newest, _ := raftguard.NewestSnapshot(d.Snapshots); index <= newest.Index && d.random.IntN(4) == 0 {
 		return errors.Join(err, sink.Cancel())
 	}
-	_ = sink.Close() // as Persist does; raft then closes it again
+	_ = sink.Close() // close twice, as Persist and then Raft do
 	return errors.Join(err, sink.Close())
 }
 
-// contents describes all that can be read.
+// contents returns the term, vote, log and snapshots in the stores as text, for comparison.
 func (d *storesDriver) contents() string {
 	first, _ := d.Log.FirstIndex()
 	last, _ := d.Log.LastIndex()

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// Backup, restore and recovery work on files. These functions put a simulated node's data there.
+// Backup, restore and recovery work on files, so these functions write a simulated node's data to a real directory.
 
 func simOpenDataDir(dir, node string) (*store.Stores, error) {
 	s, _, err := store.Open(store.Config{
@@ -72,7 +72,7 @@ func TestSimDiskWithAnEmptiedLogOpensAsADataDirectory(t *testing.T) {
 	}
 }
 
-// simWriteSnapshot passes a snapshot through a machine, which moves its bodies into segment files.
+// simWriteSnapshot writes a snapshot by way of a state machine, which moves the message bodies into segment files.
 func simWriteSnapshot(to *store.Stores, meta *raft.SnapshotMeta, data []byte) (id string, err error) {
 	machine := simServices.NewMachine(to.Bodies, nil)
 	if err := machine.Restore(io.NopCloser(bytes.NewReader(data))); err != nil {
@@ -93,8 +93,8 @@ func simWriteSnapshot(to *store.Stores, meta *raft.SnapshotMeta, data []byte) (i
 	return sink.ID(), sink.Close()
 }
 
-// simRestoreSnapshot makes a backup of a snapshot as Node.Backup does, and restores it to dir. The
-// snapshot passes through scratch, because only the store on disk produces a backup's contents.
+// simRestoreSnapshot backs up a snapshot as Node.Backup does, and restores the backup to dir. The snapshot is first
+// written to the directory scratch, because only the on-disk store can produce a backup.
 func simRestoreSnapshot(ctx context.Context, dir, scratch string, b simBackup) (_ store.NewCluster, err error) {
 	disk, err := simOpenDataDir(scratch, "n1")
 	if err != nil {

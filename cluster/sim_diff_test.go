@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// simDiff describes the first difference between two values, or returns "". It uses no codec of the
-// broker, so it sees what a codec omits. Nil and empty collections are equal, and so are all functions.
+// simDiff describes the first difference between two values, or returns "". It uses reflection instead of the broker's
+// codecs, so it also sees fields that a codec omits. Nil equals an empty collection, and all functions are equal.
 func simDiff(got, want any) string {
 	return simDiffValues(reflect.ValueOf(&got).Elem(), reflect.ValueOf(&want).Elem())
 }

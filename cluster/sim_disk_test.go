@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// simDisk is a data directory. A Raft ID belongs to one disk.
+// simDisk is a simulated data directory. Each Raft ID belongs to exactly one simDisk.
 type simDisk struct {
 	identity store.Identity
 	mark     raftfsm.Mark
@@ -19,11 +19,11 @@ type simDisk struct {
 	term uint64
 	vote simVote
 
-	log      []raft.Log // consecutive; visible to raft from the index first on
+	log      []raft.Log // consecutive durable entries; Raft sees only those from index first on
 	first    uint64
-	unsynced []raft.Log // follow log, and may or may not survive a crash
+	unsynced []raft.Log // entries after log that may or may not survive a crash
 
-	snapshot     raft.SnapshotMeta // the newest; the index is 0 if there is none
+	snapshot     raft.SnapshotMeta // newest snapshot; its index is 0 if there is none
 	snapshotData []byte
 }
 
@@ -74,7 +74,7 @@ func (d *simDisk) flush(n int) {
 	}
 }
 
-// mount gives a new process the member's disk. It requires mu.
+// mount returns the stores through which a new process uses the member's disk. The caller must hold simWorld.mu.
 func (p *simProcess) mount() *store.InMemory {
 	d := p.disk
 	if len(d.log) > 0 { // store.Open compacts the log up to the snapshot
@@ -95,7 +95,7 @@ func (p *simProcess) mount() *store.InMemory {
 	return memory
 }
 
-// unmount leaves on the member's disk what survives a crash. It requires mu.
+// unmount reduces the member's disk to the data that survives a crash. The caller must hold simWorld.mu.
 func (p *simProcess) unmount(powerLoss bool) {
 	d, dice := p.disk, p.w.dice
 	private := *d
@@ -110,12 +110,12 @@ func (p *simProcess) unmount(powerLoss bool) {
 		p.w.reach("unsynced entries lost")
 	}
 	d.flush(kept)
-	if !powerLoss || dice.IntN(2) == 0 { // the mark is never synced
+	if !powerLoss || dice.IntN(2) == 0 { // the commit mark is never fsynced
 		d.mark, d.notes = p.stores.Committed.Mark(), p.stores.Committed.Notes()
 	}
 }
 
-// size is about the number of bytes that it takes to copy the disk.
+// size returns the approximate number of bytes in the disk's snapshot and log.
 func (d *simDisk) size() int64 {
 	size := len(d.snapshotData)
 	for _, e := range d.log {

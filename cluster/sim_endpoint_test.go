@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// simResponses are what the endpoint picks from.
+// simResponses lists the results from which the simulated HTTP endpoint picks at random.
 var simResponses = []delivery.Result{
 	{Class: delivery.Delivered, Status: http.StatusOK},
 	{Class: delivery.Delivered, Status: http.StatusOK},
@@ -20,7 +20,7 @@ var simResponses = []delivery.Result{
 	{Class: delivery.Permanent, Status: http.StatusNotFound},
 }
 
-// callEndpoint is Config.callEndpoint. It records each attempt, and responds by the seed.
+// callEndpoint implements Config.callEndpoint. It records each attempt and returns a result derived from the seed.
 func (l *simLoad) callEndpoint(ctx context.Context, r delivery.Request) delivery.Result {
 	if r.Type != "Notification" || r.Channel == delivery.Function {
 		return simResponses[0]
@@ -31,7 +31,7 @@ func (l *simLoad) callEndpoint(ctx context.Context, r delivery.Request) delivery
 	})[0]
 	random := simLoadRandom(l.seed, "endpoint", int(o.ID))
 	result := simResponses[random.IntN(len(simResponses))]
-	if name, _ := history.ParseBody(o.Body); name.Process%8 == 0 { // these use up their retries
+	if name, _ := history.ParseBody(o.Body); name.Process%8 == 0 { // every eighth client's messages exhaust their retries
 		result = delivery.Result{Class: delivery.Retryable, Status: http.StatusServiceUnavailable}
 	}
 	result.Cause = delivery.Answered

@@ -18,23 +18,23 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simEventsModel predicts from the clients' commands in the committed entries which messages
-// schedules, scheduled rules and buses must send, and checks those that enter queues. It uses
-// neither the calendar nor the proposals of the leader.
+// simEventsModel uses the committed client commands to predict which messages schedules, scheduled rules and buses must
+// send, and checks the messages that reach queues. It is independent of the broker's calendar code and of the leader's
+// proposals.
 type simEventsModel struct {
 	reach func(state string)
-	index uint64   // of the latest entry
-	now   sqs.Time // cluster time at that entry
+	index uint64   // index of the latest entry applied to the model
+	now   sqs.Time // cluster time of the latest entry
 	err   error    // the first violation
 
 	executed map[simAcknowledgement]bool
 	timers   map[string]*simTimer // by the name of the schedule or rule
-	disabled map[string]bool      // rules with patterns, by name
+	disabled map[string]bool      // disabled event-pattern rules, by name
 	events   map[sns.MessageID]bool
-	owed     map[simEventCopy]int // how many messages are missing
-	calls    map[string]sqs.Time  // that the function must get, by simPayload.key: from when
+	owed     map[simEventCopy]int // number of expected messages that have not arrived yet
+	calls    map[string]sqs.Time  // due time of each expected Lambda call, by simPayload.key
 
-	spentTokens map[scheduler.Token]bool // of deletions, and of creations whose schedule has deleted itself
+	spentTokens map[scheduler.Token]bool // client tokens of deletions, and of creations whose schedule has deleted itself
 }
 
 type simEventCopy struct{ id, queue string }
@@ -44,8 +44,8 @@ type simTimer struct {
 	simTimerConfig
 	createdBy scheduler.Token
 	completed bool
-	// The next occurrence is one from earliest to latest. They differ after a late firing, because the
-	// leader has skipped the occurrences up to some time before its entry.
+	// earliest and latest bound the next occurrence. They differ after a late firing, because the leader skips missed
+	// occurrences up to an unknown time before its entry.
 	earliest, latest sqs.Time
 }
 
@@ -74,8 +74,8 @@ func (m *simEventsModel) follow(committed []*simEntry) {
 			continue
 		}
 		m.index, m.now = e.Index, max(m.now, e.at)
-		// Steps do not say which command of an entry caused them. A firing was proposed before its
-		// entry, so it must precede the entry's changes, whereas an event is delivered after it is put.
+		// Steps do not record which command of an entry caused them. Firings are checked before the entry's commands,
+		// because they were proposed earlier. Events are checked after the commands that put them.
 		m.eachMessage(e, func(queue string) bool { return queue == simFiredQueue }, m.fire)
 		for _, x := range e.operations {
 			retried := m.isRetry(x.command)
@@ -98,7 +98,7 @@ func (m *simEventsModel) follow(committed []*simEntry) {
 	}
 }
 
-// simPayload is what the model reads of a message.
+// simPayload holds the fields of a message body that the model checks.
 type simPayload struct {
 	queue     string
 	ID        string
@@ -118,7 +118,7 @@ func (p simPayload) key() string {
 	return fmt.Sprint("schedule ", path.Base(p.Resources[0]), " ", p.Time.Unix())
 }
 
-// isRetry reports whether a command has a client token that has taken effect before.
+// isRetry reports whether a command carries a client token that has already taken effect.
 func (m *simEventsModel) isRetry(command raftfsm.Command) bool {
 	switch c := command.(type) {
 	case scheduler.PutSchedule:
@@ -148,7 +148,7 @@ func (m *simEventsModel) eachMessage(e *simEntry, inQueue func(string) bool, f f
 func (m *simEventsModel) execute(command raftfsm.Command) {
 	switch c := command.(type) {
 	case scheduler.PutSchedule:
-		if c.Target.ARN == simTargetSpec(simTargetFunction).ARN { // no client changes such a schedule
+		if c.Target.ARN == simTargetSpec(simTargetFunction).ARN { // clients never change a schedule that targets the function
 			due := simFirstOccurrence(c.Timing, m.now)
 			m.calls[simPayload{Resources: []string{c.Name}, Time: time.UnixMilli(int64(due)), Revision: c.Token}.key()] = due
 			m.spentTokens[c.Token] = true
@@ -178,7 +178,8 @@ func (m *simEventsModel) execute(command raftfsm.Command) {
 	}
 }
 
-// putTimer keeps the next occurrence unless the timing changes, or the timer was disabled before it completed.
+// putTimer creates or updates a timer. An update keeps the next occurrence, unless the timing changes or the timer was
+// disabled before it completed.
 func (m *simEventsModel) putTimer(name string, c simTimerConfig) {
 	t, from := m.timers[name], m.now+1 // an occurrence may have fired in this millisecond
 	if t == nil {
@@ -206,7 +207,7 @@ func simFirstOccurrence(t scheduler.Timing, from sqs.Time) sqs.Time {
 	return from + (period-(from-t.Start)%period)%period
 }
 
-// simIntervalOf is 0 for a one-time schedule.
+// simIntervalOf returns the interval of a recurring schedule, or 0 for a one-time schedule.
 func simIntervalOf(t scheduler.Timing) sqs.Time {
 	return sqs.Time(simIntervals[t.Expression].Milliseconds())
 }
@@ -228,7 +229,7 @@ func (m *simEventsModel) fire(p simPayload) {
 		m.failf("stale-revision: entry %d fires revision %d of %s, which is now %+v", m.index, p.Revision, name, t)
 		return
 	}
-	scheduled, period := sqs.Time(p.Time.UnixMilli())+t.earliest%1000, simIntervalOf(t.Timing) // a payload has whole seconds
+	scheduled, period := sqs.Time(p.Time.UnixMilli())+t.earliest%1000, simIntervalOf(t.Timing) // restore the milliseconds that the payload omits
 	switch {
 	case t.completed || scheduled < t.earliest || scheduled > t.latest || period > 0 && (scheduled-t.earliest)%period != 0:
 		m.failf("occurrence: entry %d fires %s for %d, which is not the next occurrence of %+v", m.index, name, scheduled, t)
@@ -252,8 +253,8 @@ func (m *simEventsModel) fire(p simPayload) {
 	t.earliest, t.latest = scheduled+period, m.now+period-(m.now-scheduled)%period
 }
 
-// route notes the messages that an event on a bus must cause. With so few rules, the fan-out
-// ends in the entry that puts the event.
+// route records the messages that an event on a bus must cause. There are so few rules that the fan-out completes
+// within the entry that puts the event.
 func (m *simEventsModel) route(id sns.MessageID, bus string) {
 	for _, r := range simBusRules {
 		if r.bus != bus || m.disabled[r.name] || simLevel(id) < r.fromLevel {
@@ -286,8 +287,8 @@ func (m *simEventsModel) deliver(p simPayload) {
 	m.reach("event delivered to the queue " + p.queue)
 }
 
-// checkCalls takes the calls of the function so far. It returns an error if one that was due by a time
-// has yet to succeed.
+// checkCalls checks the Lambda calls made so far. It returns an error if a call that was due by until has not
+// succeeded.
 func (m *simEventsModel) checkCalls(succeeded map[string]bool, until sqs.Time) error {
 	for key := range succeeded {
 		if from, ok := m.calls[key]; !ok || from > m.now {
@@ -302,7 +303,7 @@ func (m *simEventsModel) checkCalls(succeeded map[string]bool, until sqs.Time) e
 	return nil
 }
 
-// undelivered returns an error if an event, or an occurrence up to a time, has yet to be delivered.
+// undelivered returns an error if any event, or any occurrence due by until, has not been delivered.
 func (m *simEventsModel) undelivered(until sqs.Time) error {
 	for name, t := range m.timers {
 		if t.isDue(until) {

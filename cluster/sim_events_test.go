@@ -26,29 +26,29 @@ import (
 const (
 	simFiredQueue = "fired" // the target of schedules and scheduled rules, directly or through simFiredTopic
 
-	// The targets that are not queues. A topic has one subscription, the queue of the same name.
+	// Targets other than queues. Each topic has one subscription, to the queue of the same name.
 	simFiredTopic     = "topic:" + simFiredQueue
 	simNotifiedTopic  = "topic:notified"
 	simTargetFunction = "function:target"
 
-	simOrdersBus = "orders" // gets the events of the clients
+	simOrdersBus = "orders" // the bus on which clients put events
 	simAuditBus  = "audit"
 
 	simAtLayout    = "at(2006-01-02T15:04:05)"
 	simEveryMinute = "cron(* * * * ? *)"
 )
 
-// simIntervals has the recurring expressions that clients use.
+// simIntervals maps each recurring schedule expression that the clients use to its interval.
 var simIntervals = map[string]time.Duration{simEveryMinute: time.Minute, "rate(1 minute)": time.Minute, "rate(2 minutes)": 2 * time.Minute}
 
-// simBusRule is a rule that matches the events from a level on.
+// simBusRule is an event bus rule that matches events whose level is at least fromLevel.
 type simBusRule struct {
 	bus, name string
 	fromLevel int
-	targets   []string // see simTargetSpec
+	targets   []string // target names, as accepted by simTargetSpec
 }
 
-// Clients enable and disable the first rule.
+// simBusRules lists the rules on the simulated event buses. Clients enable and disable the first rule at random.
 var simBusRules = []simBusRule{
 	{simOrdersBus, "toggled", 1, []string{"sometimes"}},
 	{simOrdersBus, "all", 0, []string{"shared"}},
@@ -91,7 +91,7 @@ func simAddTarget(rule events.RuleKey, name string) (commands []raftfsm.Command)
 	return append(commands, events.PutTargets{RuleKey: rule, Targets: []events.TargetConfig{t}})
 }
 
-// simTargetSpec takes the name of a queue, or one of the constants for other targets.
+// simTargetSpec returns the target for name, which is a queue name or one of the constants for other targets.
 func simTargetSpec(name string) target.Spec {
 	spec := target.Spec{ARN: simARN("sqs", name), MaxAgeSeconds: target.MaxAgeSeconds, MaxRetries: target.MaxRetries}
 	switch topic, isTopic := strings.CutPrefix(name, "topic:"); {
@@ -105,15 +105,15 @@ func simTargetSpec(name string) target.Spec {
 	return spec
 }
 
-// simEventBridge is the clients of schedules, scheduled rules and event buses.
+// simEventBridge drives the simulated clients of schedules, scheduled rules and event buses.
 type simEventBridge struct {
 	w       *simWorld
 	load    *simLoad
 	enabled bool
 
-	// guarded by simWorld.mu
+	// The following fields are guarded by simWorld.mu.
 	acknowledged map[simAcknowledgement]bool
-	calls        map[string]bool // of the function, by simPayload.key: whether one has succeeded
+	calls        map[string]bool // whether a Lambda call has succeeded, by simPayload.key
 }
 
 // simAcknowledgement identifies a command in the log.
@@ -129,17 +129,17 @@ func newSimAcknowledgement(index uint64, command raftfsm.Command) simAcknowledge
 	return simAcknowledgement{index, fmt.Sprintf("%T", command)}
 }
 
-// newSimEventBridge enables the clients in half of the seeds that start at a state version that has buses and schedules.
+// newSimEventBridge enables the clients for half of the seeds whose initial state version supports EventBridge.
 func newSimEventBridge(w *simWorld, load *simLoad) *simEventBridge {
 	enabled := w.plan.version >= servicesVersion && w.random("events").IntN(2) == 0
 	return &simEventBridge{w: w, load: load, enabled: enabled, acknowledged: map[simAcknowledgement]bool{}, calls: map[string]bool{}}
 }
 
-// simScheduledRules are the scheduled rules. A client changes the timing of one that restarts.
+// simScheduledRules lists the scheduled rules. If restarts is set, a client keeps changing the rule's schedule.
 var simScheduledRules = []struct {
 	name     string
 	restarts bool
-	target   string // besides simTargetFunction
+	target   string // second target; every rule also targets simTargetFunction
 }{{"steady-rule", false, simFiredTopic}, {"changing-rule", true, simFiredQueue}}
 
 func (s *simEventBridge) setUp() error {
@@ -166,7 +166,7 @@ func simScheduledRule(name, expression string, state events.RuleState) events.Pu
 	return events.PutRule{RuleKey: simRuleKey(events.DefaultBus, name), Config: events.RuleConfig{Schedule: expression, State: state}}
 }
 
-// run runs the clients until ctx is done, and waits for their last requests.
+// run runs the clients until ctx is done, then waits for their outstanding requests.
 func (s *simEventBridge) run(ctx context.Context) {
 	if !s.enabled {
 		return
@@ -210,7 +210,8 @@ func (s *simEventBridge) do(c *simClient, command raftfsm.Command, bodies ...[]b
 	return o.Outcome == history.OK
 }
 
-// doWithToken repeats a request that has a client token after a failure, and after some successes.
+// doWithToken makes a request that has a client token. It repeats the request after a failure, and after some
+// successes.
 func (s *simEventBridge) doWithToken(c *simClient, command raftfsm.Command, bodies ...[]byte) {
 	if !s.do(c, command, bodies...) || c.random.IntN(3) == 0 {
 		time.Sleep(oneOf(c.random, 0, between(c.random, 0, 2*time.Second)))
@@ -231,7 +232,7 @@ func (s *simEventBridge) putEvents(c *simClient) {
 	s.do(c, command, bodies...)
 }
 
-// commitTime is about the longest that a command takes without faults.
+// commitTime returns roughly the longest time that a command takes without faults.
 func (s *simEventBridge) commitTime() time.Duration {
 	return 2*s.w.plan.latency + 2*s.w.plan.syncLatency
 }
@@ -263,7 +264,7 @@ func (s *simEventBridge) putSchedule(c *simClient, name string, timing scheduler
 	for _, update := range []bool{true, false} {
 		command := scheduler.PutSchedule{Key: simScheduleKey(name), Update: update, Token: c.newToken(), Config: config, Enabled: enabled}
 		details := simScheduleDetails(command)
-		if c.random.IntN(2) == 0 { // as by a node whose clock may be wrong
+		if c.random.IntN(2) == 0 { // precompute the first occurrence, as a node with a skewed clock would
 			command.PlannedAt = sqs.Time(time.Now().Add(between(c.random, -2*time.Second, 2*time.Second)).UnixMilli())
 			command.First, _ = timerworker.Plan(scheduler.Definition(config, details), command.PlannedAt)
 		}
@@ -285,7 +286,7 @@ func (s *simEventBridge) scheduleCall(ctx context.Context, c *simClient) {
 	ctxtime.Sleep(ctx, 2*time.Second)
 }
 
-// callFunction is Config.callEndpoint for simTargetFunction. Some first calls with a payload fail.
+// callFunction implements Config.callEndpoint for simTargetFunction. The first call for a payload may fail.
 func (s *simEventBridge) callFunction(ctx context.Context, r delivery.Request) delivery.Result {
 	var p simPayload
 	if err := json.Unmarshal(r.Body, &p); err != nil {
@@ -304,8 +305,8 @@ func (s *simEventBridge) callFunction(ctx context.Context, r delivery.Request) d
 	return simResponses[0]
 }
 
-// simScheduleDetails has an Input that resembles the event of a scheduled rule, and names its
-// definition by the command's token.
+// simScheduleDetails returns schedule details whose Input resembles the event of a scheduled rule, and carries the
+// command's token as the schedule's revision.
 func simScheduleDetails(c scheduler.PutSchedule) scheduler.Details {
 	return scheduler.Details{
 		ARN:   simARN("scheduler", "schedule/default/"+c.Name),
@@ -319,14 +320,14 @@ func (s *simEventBridge) changeScheduledRule(ctx context.Context, c *simClient, 
 		ctxtime.Sleep(ctx, 10*time.Second)
 		return
 	}
-	for range 2 { // a rate fires at once, so the second change races with that
+	for range 2 { // a rate() rule fires immediately, so the second change races with that firing
 		expression := oneOf(c.random, "rate(1 minute)", "rate(2 minutes)", simEveryMinute)
 		s.do(c, simScheduledRule(name, expression, oneOf(c.random, events.Enabled, events.Enabled, events.Disabled)))
 	}
 	ctxtime.Sleep(ctx, time.Second)
 }
 
-// check needs a cluster without faults. It judges the whole run.
+// check verifies the schedules and events of the whole run. All faults must have ended.
 func (s *simEventBridge) check() {
 	if !s.enabled {
 		return

@@ -10,14 +10,15 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// simFault is one kind of fault. Inject runs in its own goroutine, without mu, and returns when the
-// fault is over. That must be soon after ctx is done.
+// simFault is one kind of fault. inject runs in its own goroutine, without simWorld.mu, and returns when the fault is
+// over, which must be soon after ctx is done.
 type simFault struct {
 	name   string
 	inject func(ctx context.Context, r *rand.Rand, victim *simMember)
 }
 
-// simFaults is filled by init functions, since faults refer to it through the events they cause.
+// simFaults lists all faults. Init functions fill it, because a static initializer would form a cycle: faults cause
+// events, which start faults.
 var simFaults []simFault
 
 func init() {
@@ -70,7 +71,7 @@ func injectCrashOfAll(ctx context.Context, r *rand.Rand, m *simMember) {
 	ctxtime.Sleep(ctx, d)
 }
 
-// injectCrashOfMinority leaves a bare majority, whose members may have been down until now.
+// injectCrashOfMinority crashes all members except a bare majority, which it starts if necessary.
 func injectCrashOfMinority(ctx context.Context, r *rand.Rand, m *simMember) {
 	m.w.locked(func() { m.w.keepOnlyMajority(r, false) })
 	<-ctx.Done()
@@ -96,12 +97,12 @@ func injectFailedWrite(ctx context.Context, r *rand.Rand, m *simMember) {
 	setTrap(ctx, r, m, simTrap{name: "failure", err: errSimDisk})
 }
 
-// injectResetInWrite loses the response to a request that has taken effect.
+// injectResetInWrite resets a member's connections during a write, so a request takes effect but loses its response.
 func injectResetInWrite(ctx context.Context, r *rand.Rand, m *simMember) {
 	setTrap(ctx, r, m, simTrap{name: "connections reset", action: func() { m.w.net.reset(m) }})
 }
 
-// setTrap affects some of the next writes to one of the stores.
+// setTrap applies trap to a few upcoming writes to one of the member's stores, until ctx is done.
 func setTrap(ctx context.Context, r *rand.Rand, m *simMember, trap simTrap) {
 	p, point := m.started(), oneOf(r, pointLog, pointLog, pointStable, pointSnapshot)
 	if p == nil {
@@ -121,7 +122,8 @@ func injectPauses(ctx context.Context, r *rand.Rand, m *simMember) {
 	}
 }
 
-// disturb changes links of a member for a while: each inbound and outbound one with a probability.
+// disturb picks each of a member's inbound and outbound links with the given probability. It calls begin on those
+// links, and end after a while.
 func disturb(ctx context.Context, r *rand.Rand, m *simMember, probability float64, begin, end func(*simLink)) {
 	w := m.w
 	var links []*simLink
@@ -176,7 +178,7 @@ func injectClockSkew(ctx context.Context, r *rand.Rand, m *simMember) {
 	m.skew.Add(-int64(skew))
 }
 
-// injectLowDisk has the members report too little free space, so that they throttle sends.
+// injectLowDisk makes one member or all members report low disk space, so that they throttle sends.
 func injectLowDisk(ctx context.Context, r *rand.Rand, m *simMember) {
 	members := []*simMember{m}
 	if r.IntN(2) == 0 {
@@ -189,7 +191,7 @@ func injectLowDisk(ctx context.Context, r *rand.Rand, m *simMember) {
 	ctxtime.Sleep(ctx, simDelay(r))
 }
 
-// injectSnapshot has all nodes compact their logs, so that one that lags needs a snapshot.
+// injectSnapshot makes all nodes compact their logs, so that a lagging node needs a snapshot.
 func injectSnapshot(_ context.Context, _ *rand.Rand, m *simMember) {
 	for _, p := range m.w.running() {
 		go p.node.group.takeSnapshot()
@@ -198,7 +200,7 @@ func injectSnapshot(_ context.Context, _ *rand.Rand, m *simMember) {
 
 func injectTransfer(_ context.Context, _ *rand.Rand, m *simMember) {
 	for _, p := range m.w.running() {
-		go p.node.handOver() // only a leader does
+		go p.node.handOver() // has no effect on followers
 	}
 }
 

@@ -9,11 +9,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simIdentifiers checks that no identifier names two things. One is shared by a cluster and all
-// that are restored or recovered from it.
+// simIdentifiers checks that no identifier, such as a message ID, is used for two different things. A cluster shares
+// one instance with all clusters that are restored or recovered from it.
 type simIdentifiers struct {
 	mu     sync.Mutex
-	named  map[string]string // by identifier
+	named  map[string]string // the thing that each identifier refers to
 	reused error             // the first violation
 }
 
@@ -40,13 +40,13 @@ func (s *simIdentifiers) noteSequence(queueOrTopic string, sequence history.Sequ
 	}
 }
 
-// noteDelivery takes a message that o has received, and the receipt in its handle.
+// noteDelivery records the identifiers of message d, which operation o received with receipt r.
 func (s *simIdentifiers) noteDelivery(l *simLoad, o history.Operation, d history.Delivery, r sqs.Receipt) {
 	name, _ := history.ParseBody(d.Body) // the checkers report a corrupt body
 	body := fmt.Sprintf("body %s.%d.%d", name.Run, name.Process, name.Counter)
 	s.note(fmt.Sprintf("receipt %d/%d of queue %s", r.Incarnation, r.Sequence, o.Queue), body)
-	// The exception in docs/backup.md: a topic's copy that a recovery found in an uncommitted
-	// entry may have the MessageId, and the topic's SequenceNumber, of a lost message.
+	// docs/backup.md documents this exception: a topic message that a recovery found in an uncommitted entry may reuse
+	// the MessageId and SequenceNumber of a lost message.
 	if l.recovered && o.Kind == history.Collect && name.Run != l.name {
 		return
 	}

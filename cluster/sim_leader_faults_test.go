@@ -9,13 +9,13 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// simLeaderFaults each combine steps that independent faults almost never take in the right order, and
-// send requests while it matters. They need a healthy moment, so plans give them more weight.
+// simLeaderFaults returns scripted faults, whose steps independent faults would almost never take in the right order.
+// They send requests at the critical moment. They need a healthy cluster to start, so plans pick them more often.
 func simLeaderFaults() []simFault {
 	return []simFault{{"relay", injectRelay}, {"stale leader", injectStaleLeader}}
 }
 
-// simAwait reports whether a condition came to hold within a time.
+// simAwait reports whether the condition holds became true within limit.
 func simAwait(ctx context.Context, limit time.Duration, holds func() bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -27,7 +27,7 @@ func simAwait(ctx context.Context, limit time.Duration, holds func() bool) bool 
 	return true
 }
 
-// cut cuts the links from some members to others, until repair is called.
+// cut cuts the link from the first to the second member of each pair, until repair is called.
 func (w *simWorld) cut(pairs ...[2]*simMember) (repair func()) {
 	change := func(f func(*simLink)) {
 		w.locked(func() {
@@ -41,8 +41,8 @@ func (w *simWorld) cut(pairs ...[2]*simMember) (repair func()) {
 	return func() { change(repairLink) }
 }
 
-// cutFollowerOff cuts the link between the leader and a follower in one direction or both. It returns
-// them once the follower relays its requests through another member, and nil if it does not.
+// cutFollowerOff cuts the link between the leader and a follower in one or both directions. It returns both processes
+// once the follower relays its requests through another member, or nil if that does not happen.
 func (w *simWorld) cutFollowerOff(ctx context.Context, r *rand.Rand) (follower, leader *simProcess, repair func()) {
 	leader = w.leader()
 	followers := slices.DeleteFunc(w.running(), func(p *simProcess) bool { return p == leader })
@@ -59,7 +59,7 @@ func (w *simWorld) cutFollowerOff(ctx context.Context, r *rand.Rand) (follower, 
 	return follower, leader, repair
 }
 
-// injectRelay has a follower relay its requests, and then breaks the relay while some are in flight.
+// injectRelay makes a follower relay its requests, and then breaks the relay while requests are in flight.
 func injectRelay(ctx context.Context, r *rand.Rand, m *simMember) {
 	w := m.w
 	simAwait(ctx, 3*time.Second, func() bool { return w.leader() != nil })
@@ -83,14 +83,14 @@ func injectRelay(ctx context.Context, r *rand.Rand, m *simMember) {
 	}
 }
 
-// injectKill is a crash of which the other members learn at once, because their connections are reset.
+// injectKill crashes a member and resets its connections, so that the other members notice at once.
 func injectKill(_ context.Context, r *rand.Rand, m *simMember) {
 	m.w.locked(func() { m.stop(simOutage(r), false) })
 }
 
-// injectStaleLeader keeps a leader from learning that it was deposed: it is in a minority, and raft's
-// main goroutine, which would step down, is stuck in a write. Clients read from that minority while the
-// next leader acknowledges writes.
+// injectStaleLeader keeps a leader from learning that it was deposed: the leader is in a minority, and Raft's main
+// goroutine, which would step down, is stuck in a write. Clients read from that minority while the next leader
+// acknowledges writes.
 func injectStaleLeader(ctx context.Context, r *rand.Rand, m *simMember) {
 	w, probes := m.w, m.w.clients.probes
 	simAwait(ctx, 3*time.Second, func() bool { return w.leader() != nil })

@@ -14,16 +14,16 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simLedger is a model of the queues of simConsumers. It follows the steps that the committed
-// entries cause, and checks each against the earlier ones. The log orders them exactly, also
-// those of requests whose outcome is unknown, and whatever the clocks say.
+// simLedger is a model of the queues of simConsumers. It replays the steps (message state changes) of the committed
+// entries, and checks each against the earlier ones. The log gives their exact order, regardless of clock skew and even
+// for requests with an unknown outcome.
 type simLedger struct {
 	sources     []simSource
 	reach       func(state string)
-	messages    map[string]*simMessage   // by ID
-	queues      map[string][]*simMessage // by name: those that are in it, in their order
+	messages    map[string]*simMessage   // by message ID
+	queues      map[string][]*simMessage // current messages of each queue, in order, by queue name
 	parked      map[simGroup]bool
-	pausedUntil map[string]sqs.Time // by queue
+	pausedUntil map[string]sqs.Time // by queue name
 	err         error               // the first violation
 }
 
@@ -32,18 +32,18 @@ type simGroup struct{ queue, name string }
 type simMessage struct {
 	id       string
 	source   simSource
-	group    simGroup // its name is empty in a standard queue
+	group    simGroup // message group; its name is empty in a standard queue
 	sequence uint64
-	previous *simMessage // of its group, if that had any when it was sent
+	previous *simMessage // last message of the same group when this one was sent, or nil
 
-	count      int  // of receives
-	counted    bool // the latest receive is in count
+	count      int  // expected receive count
+	counted    bool // whether count includes the latest receive; false after a deferral
 	receives   []simReceive
-	unparkedBy uint64 // the index of the latest entry that unparked its group while it was the head
+	unparkedBy uint64 // index of the latest entry that unparked the group with this message at its head
 
-	removal   raftfsm.StepKind // deleted or moved; empty while it is in the source queue
+	removal   raftfsm.StepKind // StepDeleted or StepMoved; empty while the message is in the source queue
 	removedAt time.Time
-	discarded bool // deleted by unparking
+	discarded bool // whether the message was deleted by unparking its group
 }
 
 type simReceive struct {
@@ -51,7 +51,7 @@ type simReceive struct {
 	count int
 }
 
-// newSimLedger follows the committed entries up to an index.
+// newSimLedger builds a ledger from the committed entries up to index upTo.
 func newSimLedger(sources []simSource, entries []*simEntry, upTo uint64, reach func(string)) *simLedger {
 	l := &simLedger{
 		sources: sources, reach: reach, messages: map[string]*simMessage{}, queues: map[string][]*simMessage{},
@@ -73,8 +73,8 @@ func (l *simLedger) failf(format string, args ...any) {
 	l.err = cmp.Or(l.err, fmt.Errorf(format, args...))
 }
 
-// checkPauses reads the commands of an entry, because a pause is no step. A receive that begins
-// after the response to a pause comes after it in the log.
+// checkPauses checks that no message is received from a paused queue. It reads the entry's commands, because a pause
+// produces no step. A receive that starts after a pause was acknowledged comes after the pause in the log.
 func (l *simLedger) checkPauses(e *simEntry) {
 	for _, x := range e.operations {
 		if !x.tookEffect() {
@@ -95,7 +95,7 @@ func (l *simLedger) checkPauses(e *simEntry) {
 	}
 }
 
-// apply takes a step of an entry that was proposed at the given time.
+// apply updates the ledger with one step of an entry that was proposed at the given time.
 func (l *simLedger) apply(step raftfsm.Step, at time.Time) {
 	queue := step.Queue.Name
 	i := slices.IndexFunc(l.sources, func(s simSource) bool { return s.name == queue })
@@ -108,7 +108,7 @@ func (l *simLedger) apply(step raftfsm.Step, at time.Time) {
 	}
 	i = slices.IndexFunc(l.queues[queue], func(m *simMessage) bool { return m.sequence == step.Sequence })
 	if i < 0 {
-		if step.Kind != raftfsm.StepDeleted && step.Kind != raftfsm.StepChanged { // these accept the handle of a deleted message
+		if step.Kind != raftfsm.StepDeleted && step.Kind != raftfsm.StepChanged { // both accept the handle of a deleted message
 			l.failf("phantom: entry %d has %s message %d of %s, which is not there", step.Index, step.Kind, step.Sequence, queue)
 		}
 		return
@@ -178,17 +178,17 @@ func (l *simLedger) remove(m *simMessage, step raftfsm.Step, at time.Time) {
 		return
 	}
 	l.queues[step.To.Name] = append(l.queues[step.To.Name], &simMessage{id: m.id, sequence: step.ToSequence})
-	if m.source.mapped && !byUnparking && m.count < simMaxReceiveCount { // clients may dead-letter at any time
+	if m.source.mapped && !byUnparking && m.count < simMaxReceiveCount { // clients, unlike mappings, may dead-letter at any time
 		l.failf("receive-count: entry %d dead-letters %s after %d receives", step.Index, m.id, m.count)
 	}
 }
 
-// forgetRemoved leaves the messages that a new cluster inherits.
+// forgetRemoved drops deleted and moved messages, leaving those that a restored cluster inherits.
 func (l *simLedger) forgetRemoved() {
 	maps.DeleteFunc(l.messages, func(_ string, m *simMessage) bool { return m.removal != "" })
 }
 
-// check compares what the clients and the function saw with the ledger. No client may be running.
+// check compares what the clients and the Lambda function observed with the ledger. No client may be running.
 func (s *simConsumers) check(l *simLedger) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -202,13 +202,13 @@ func (s *simConsumers) check(l *simLedger) error {
 	return errors.Join(s.err, l.err)
 }
 
-// isDone reports whether a message had been handled at a time, or need not be. It requires mu.
+// isDone reports whether m had been processed by the given time, or is filtered out. The caller must hold s.mu.
 func (s *simConsumers) isDone(m *simMessage, at time.Time) bool {
 	handledAt, handled := s.handled[m.id]
 	return handled && !handledAt.After(at) || m.source.mapped && s.excludes(m.id)
 }
 
-// checkOperations checks that the log has what the clients were told.
+// checkOperations checks that the ledger confirms every successful response that a client received.
 func (s *simConsumers) checkOperations(l *simLedger) {
 	type delivered struct {
 		*simMessage
@@ -236,7 +236,7 @@ func (s *simConsumers) checkOperations(l *simLedger) {
 	}
 }
 
-// checkCalls checks the records that the function got, and their order within FIFO groups.
+// checkCalls checks the records passed to the Lambda function, and their order within FIFO groups.
 func (s *simConsumers) checkCalls(l *simLedger) {
 	busyUntil := map[simGroup]time.Time{}
 	for _, call := range s.calls {

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// simLivenessLimit covers a write or a lost connection that is still stalled (4.5 s), raft's
-	// backoff for a member that was down (10 s), and that for a repeated snapshot (16 s).
+	// simLivenessLimit is how long a cluster may take to recover. It covers a stalled write or connection (4.5 s),
+	// Raft's backoff for a member that was down (10 s), and the backoff for a repeated snapshot (16 s).
 	simLivenessLimit = 40 * time.Second
 
 	// simTrafficLimit is how many bytes raft may send until a majority commits, in addition to
@@ -42,7 +42,7 @@ func (w *simWorld) checkMajorityCommits(r *rand.Rand) {
 		}
 	})
 	w.await("a commit by a majority", simLivenessLimit, func() error {
-		// A change that was under way may still create a configuration.
+		// A membership change in progress may still add a configuration, which needs its own majority.
 		w.locked(func() { up = w.extendToMajority(up, w.activeMembers()) })
 		var err error
 		for _, m := range up {
@@ -69,9 +69,8 @@ func (w *simWorld) checkMajorityCommits(r *rand.Rand) {
 	w.measure("bytes of Raft traffic until a majority commits", traffic)
 }
 
-// keepOnlyMajority starts a random majority and stops the other members, until the next liveness
-// check has passed. Restarts can hide a node that is stuck, so it can prefer members that are up.
-// It requires mu.
+// keepOnlyMajority starts a random majority and stops the other members until the next liveness check has passed.
+// preferUp favors running members, because a restart can hide a stuck node. The caller must hold w.mu.
 func (w *simWorld) keepOnlyMajority(r *rand.Rand, preferUp bool) []*simMember {
 	members := w.activeMembers()
 	r.Shuffle(len(members), func(i, j int) { members[i], members[j] = members[j], members[i] })
@@ -85,8 +84,8 @@ func (w *simWorld) keepOnlyMajority(r *rand.Rand, preferUp bool) []*simMember {
 	return up
 }
 
-// extendToMajority starts candidates until up is a majority of each configuration that a leader may
-// use: the committed one and all later ones. It requires mu.
+// extendToMajority starts candidates until up is a majority of each configuration that a leader may use: the committed
+// one and all later ones. The caller must hold w.mu.
 func (w *simWorld) extendToMajority(up, candidates []*simMember) []*simMember {
 	w.raft.observe()
 	committed := w.raft.lastCommitted().config
@@ -119,15 +118,15 @@ func (m *simMember) commit() error {
 	return nil
 }
 
-// recordDigest records the node's state for checkDigests, and returns its index.
+// recordDigest records the digest of the node's state for checkDigests, and returns the state's log index.
 func (p *simProcess) recordDigest() uint64 {
 	d, r := p.node.FullDigest(), p.w.raft
 	p.w.locked(func() { r.digests[d.Index] = append(r.digests[d.Index], simDigest{p.name, d.Sum}) })
 	return d.Index
 }
 
-// checkAllConverge starts all members. They must complete the operator's changes, become ready, and
-// reach the same state.
+// checkAllConverge starts all members. They must complete pending membership changes, become ready, and reach the same
+// state.
 func (w *simWorld) checkAllConverge() {
 	w.tracef("all members start")
 	w.await("the convergence of all members", 3*simLivenessLimit, func() (err error) {

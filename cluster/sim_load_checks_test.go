@@ -13,8 +13,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// These tests show that the simulation's clients reach what they should, and that their checks
-// can fail.
+// These tests verify the simulation itself: its clients reach the intended states, and its checks detect violations.
 
 // startSimLoad sets up clients on a single node.
 func startSimLoad(t *testing.T, name string, identifiers *simIdentifiers) *simLoad {
@@ -73,7 +72,7 @@ func TestSimReportsLostMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := startSimLoad(t, "origin", newSimIdentifiers())
 		l.newClient().send("standard", simDraft{})
-		do(t, l.nodes()[0], sqs.PurgeQueue{Queue: simQueueKey("standard")}) // not in the history
+		do(t, l.nodes()[0], sqs.PurgeQueue{Queue: simQueueKey("standard")}) // lose the message without the history knowing
 		l.drain()
 		if got := l.check(l.recorder.Operations()).Broken(); !slices.Equal(got, []string{"P1-loss"}) {
 			t.Errorf("got violations of %q, want P1-loss", got)
@@ -84,7 +83,7 @@ func TestSimReportsLostMessage(t *testing.T) {
 func TestSimReportsRejectedSend(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := startSimLoad(t, "origin", newSimIdentifiers())
-		l.newClient().send("ordered.fifo", simDraft{}) // without a group
+		l.newClient().send("ordered.fifo", simDraft{}) // invalid: a FIFO send needs a group ID
 		if got := l.check(l.recorder.Operations()).Broken(); !slices.Equal(got, []string{"rejection"}) {
 			t.Errorf("got violations of %q, want a rejection", got)
 		}
@@ -116,7 +115,7 @@ func TestSimReportsIncompleteBackup(t *testing.T) {
 	})
 }
 
-// Two unrelated clusters count from the same numbers, as a restore without a gap would.
+// Two unrelated clusters issue the same identifiers, as a restore would if it did not skip ahead in its counters.
 func TestSimReportsReusedIdentifiers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		identifiers := newSimIdentifiers()

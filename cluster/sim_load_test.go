@@ -20,23 +20,23 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simLoad is the clients of one simulated cluster, and their history. Call setUp, run, drain and
-// check in that order.
+// simLoad holds the clients of one simulated cluster, and their history. Call setUp, run, drain and check, in that
+// order.
 type simLoad struct {
-	name        string // in its bodies; letters and digits
+	name        string // embedded in message bodies; letters and digits only
 	seed        uint64
-	nodes       func() []*Node // those that are running; a crashed node leaves at once
-	pause       func(*Node)    // between the result of a request and its response
+	nodes       func() []*Node // returns the running nodes; a crashed node is excluded at once
+	pause       func(*Node)    // called after a request completes, before the client sees the response
 	audit       *simAudit      // nil for a restored cluster
 	identifiers *simIdentifiers
 	recorder    *history.Recorder
 	handles     simHandles
 	processes   atomic.Int64
-	collecting  atomic.Bool // a client is receiving the copies of the FIFO topic
-	batchSize   int         // the most entries of a request
+	collecting  atomic.Bool // whether a client is receiving from the FIFO topic's subscriber queue
+	batchSize   int         // maximum number of entries in a batch request
 	attemptIDs  bool        // receives from FIFO queues have a ReceiveRequestAttemptId
-	recovered   bool        // its cluster was recovered from the disk of one member
-	skewed      bool        // wall clocks have been wrong
+	recovered   bool        // the cluster was recovered from one member's disk
+	skewed      bool        // a clock skew fault has occurred
 }
 
 func newSimLoad(name string, seed uint64, nodes func() []*Node, identifiers *simIdentifiers) *simLoad {
@@ -48,7 +48,7 @@ func newSimLoad(name string, seed uint64, nodes func() []*Node, identifiers *sim
 	}
 }
 
-// simLoadRandom returns the random numbers that a seed has for one purpose.
+// simLoadRandom returns a deterministic random generator for the given seed, purpose and number.
 func simLoadRandom(seed uint64, purpose string, number int) *rand.Rand {
 	return rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(purpose)))<<32+uint64(number)))
 }
@@ -59,8 +59,8 @@ func (l *simLoad) newClient() *simClient {
 	return &simClient{load: l, process: process, random: r, timeout: oneOf(r, simShortTimeout, simLongTimeout)}
 }
 
-// simRetry repeats a step until it succeeds, for longer than any visibility timeout, delay or
-// retry schedule.
+// simRetry repeats step until it succeeds, and reports whether it did. It gives up after two minutes, which is longer
+// than any visibility timeout, delay or retry schedule in the simulation.
 func simRetry(step func() bool) bool {
 	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
 		if step() {
@@ -70,14 +70,14 @@ func simRetry(step func() bool) bool {
 	return false
 }
 
-// setUp returns the log index from which all queues and topics exist.
+// setUp creates all queues and topics, and returns the log index from which they exist.
 func (l *simLoad) setUp() (index uint64, err error) {
 	defer l.recordSubscriptions()
 	return l.newClient().createResources()
 }
 
-// run runs the workloads that the seed picks until ctx is done, and waits for their last requests.
-// The choice does not depend on the name, so clients do the same on a restored cluster.
+// run runs the workloads that the seed picks until ctx is done, then waits for outstanding requests. The choice does
+// not depend on l.name, so a restored cluster gets the same workloads.
 func (l *simLoad) run(ctx context.Context) {
 	random := simLoadRandom(l.seed, "workloads", 0)
 	picked := random.Perm(len(simRoleSets))[:1+random.IntN(3)]
@@ -86,11 +86,11 @@ func (l *simLoad) run(ctx context.Context) {
 		roles = append(roles, simRoleSets[i]...)
 	}
 	interval := oneOf(random, 50*time.Millisecond, 100*time.Millisecond)
-	l.play(ctx, roles, interval*time.Duration(1+l.batchSize)/2) // as many messages with batches as without
+	l.play(ctx, roles, interval*time.Duration(1+l.batchSize)/2) // keep the message rate independent of the batch size
 }
 
-// play starts a new client in a random role, at the given mean interval. Clients that hang on an
-// isolated node therefore do not reduce the load on the others.
+// play keeps starting new clients in random roles, at the given mean interval, until ctx is done. Clients that hang on
+// an isolated node therefore do not reduce the load on the other nodes.
 func (l *simLoad) play(ctx context.Context, roles []simRole, interval time.Duration) {
 	var clients sync.WaitGroup
 	for r := simLoadRandom(l.seed, l.name, 0); ctxtime.Sleep(ctx, time.Duration(r.ExpFloat64()*float64(interval))); {
@@ -100,8 +100,8 @@ func (l *simLoad) play(ctx context.Context, roles []simRole, interval time.Durat
 	clients.Wait()
 }
 
-// drain waits for pending deliveries and empties every queue. It needs a cluster without faults.
-// The checkers report whatever it has to leave behind.
+// drain waits for pending deliveries and empties every queue. All faults must have ended. The checkers report any
+// message that is left.
 func (l *simLoad) drain() {
 	c := l.newClient()
 	c.phase = history.Drain
@@ -152,14 +152,14 @@ func simAssumesTimeouts(v checker.Violation) bool {
 	return false
 }
 
-// check runs the harness's checkers. They get no samples or logs of nodes, and so do not judge
-// recovery time, agreement, cluster time or the schedule of retries.
+// check runs the Jepsen harness's checkers on a history. They get no node samples or logs, so they do not check
+// recovery time, agreement between nodes, cluster time or retry schedules.
 func (l *simLoad) check(operations []history.Operation) checker.Report {
 	report := checker.Check(operations, simCheckerOptions())
 	if l.skewed {
 		report.Violations = slices.DeleteFunc(report.Violations, simAssumesTimeouts)
 	}
-	// The checkers accept any rejection, but here only a receipt handle can be invalid.
+	// The checkers accept any rejection, but these clients send only valid requests, apart from stale receipt handles.
 	for _, o := range operations {
 		if o.Status == http.StatusBadRequest && (o.Handle == "" || o.Error == string(sqs.InternalFailure)) {
 			text := fmt.Sprintf("a valid %s for %s%s was rejected with %s at %v", o.Kind, o.Queue, o.Topic, o.Error, o.Call)
@@ -169,7 +169,7 @@ func (l *simLoad) check(operations []history.Operation) checker.Report {
 	return report
 }
 
-// simVerdict fails for a violation, and for a history that a checker could not decide.
+// simVerdict returns an error if the report has a violation, or a history that a checker could not decide.
 func simVerdict(report checker.Report) error {
 	if len(report.Violations)+len(report.Undecided) > 0 {
 		return errors.New(report.String())

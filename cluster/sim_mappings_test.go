@@ -37,7 +37,7 @@ var simServices = func() *raftfsm.Registry {
 }()
 
 const (
-	// simFunction is the function of all mappings. The qualifier in a call is the UUID of its mapping.
+	// simFunction is the Lambda function of all mappings. Each mapping uses its UUID as the function's qualifier.
 	simFunction        = "function"
 	simFunctionTimeout = 4 * time.Second
 
@@ -47,7 +47,7 @@ const (
 
 func (p simConsumerPlan) excludes(messageID string) bool { return p.filter && messageID[0] == '0' }
 
-// simWorkers returns the workers of a node. Adapt connects those of the added services to the simulation.
+// simWorkers returns a node's leader workers. adapt connects all but the SNS workers to the simulation.
 func simWorkers(adapt func(*worker.Node)) []worker.Factory {
 	workers := snsworker.All()
 	for _, create := range []worker.Factory{lambdaworker.New, cloudwatchworker.New, timerworker.For(events.Name), timerworker.For(scheduler.Name)} {
@@ -59,7 +59,7 @@ func simWorkers(adapt func(*worker.Node)) []worker.Factory {
 	return workers
 }
 
-// adaptWorker pauses a worker around its commands, and ends its calls when the process crashes.
+// adaptWorker adds random pauses around a worker's commands, and cancels its function calls when the process crashes.
 func (p *simProcess) adaptWorker(node *worker.Node) {
 	for _, execute := range []*func(context.Context, raftfsm.Command) (raftfsm.Outcome, error){&node.Do, &node.Propose} {
 		original := *execute
@@ -99,8 +99,8 @@ func (p *simProcess) adaptWorker(node *worker.Node) {
 	}
 }
 
-// lateProposal decides whether a proposal times out and reaches the log after a delay, when the worker
-// may have repeated it. The other faults almost never cause that without ending the term.
+// lateProposal decides at random whether a proposal times out but still reaches the log after delay, by which time the
+// worker may have repeated it. Other faults almost never cause that within one term.
 func (w *simWorld) lateProposal() (delay time.Duration, ok bool) {
 	w.locked(func() { delay, ok = between(w.dice, 0, 300*time.Millisecond), w.storm != nil && w.dice.IntN(10) == 0 })
 	if ok {
@@ -109,11 +109,11 @@ func (w *simWorld) lateProposal() (delay time.Duration, ok bool) {
 	return delay, ok
 }
 
-// simCall is a call of the function.
+// simCall records one invocation of the simulated Lambda function.
 type simCall struct {
 	records []simRecord
 	began   time.Time
-	ended   time.Time // for the function, which goes on after its caller has hung up
+	ended   time.Time // when the function finished, which may be after its caller disconnected
 }
 
 type simRecord struct {
@@ -124,7 +124,7 @@ type simRecord struct {
 	}
 }
 
-// invoke is worker.Node.InvokeFunction. It records each call, and responds by the seed.
+// invoke implements worker.Node.InvokeFunction. It records each call and returns a result derived from the seed.
 func (s *simConsumers) invoke(ctx context.Context, in delivery.Invocation) delivery.InvokeResult {
 	var event struct{ Records []simRecord }
 	if err := json.Unmarshal(in.Event, &event); err != nil {
@@ -192,17 +192,19 @@ func (s *simConsumers) respond(r *rand.Rand, records []simRecord) (_ delivery.In
 	return delivery.InvokeResult{Outcome: delivery.Succeeded, Response: response}, handled
 }
 
-// simMapping is what the clients know of a mapping.
+// simMapping is what the clients have observed of an event source mapping.
 type simMapping struct {
 	source simSource
-	// stopped is "Disabled" or "gone" from the read that shows it until a client tries to enable the mapping.
+	// stopped is set to "Disabled" or "gone" when a read shows that state, and cleared when a client tries to enable
+	// the mapping.
 	stopped string
-	// enabledFrom is the latest revision that a client has tried to enable. Whatever the response
-	// was, that request can still succeed while the mapping has this revision.
+	// enabledFrom is the latest revision that a client has tried to enable. Whatever its response was, that request can
+	// still take effect while the mapping has this revision.
 	enabledFrom uint64
 }
 
-// checkMayCall is called when a call starts, and when it ends unless the caller has hung up. It requires mu.
+// checkMayCall records a violation if a paused or stopped mapping is calling the function. It runs when a call starts,
+// and when it ends unless the caller has disconnected. The caller must hold s.mu.
 func (s *simConsumers) checkMayCall(uuid string) {
 	if s.paused {
 		s.err = cmp.Or(s.err, fmt.Errorf("stopped-mapping: %s calls the function after a restore, before it is resumed", uuid))
@@ -253,7 +255,7 @@ func (s *simConsumers) changeMapping(c *simClient, source simSource) {
 		return
 	}
 	switch m, n := oneOf(c.random, mappings...), c.random.IntN(8); {
-	case m.InTransition() && n > 0: // a few changes interrupt a transition
+	case m.InTransition() && n > 0: // usually leave a transition alone, but sometimes interrupt it
 	case !m.Enabled || n < 2:
 		s.updateMapping(c, source, m, true)
 	case n < 3:
@@ -289,7 +291,7 @@ func (s *simConsumers) disableAfterElections(ctx context.Context, source simSour
 	}
 }
 
-// awaitTransitions reads often, so that it sees a transition that ends while a call is running.
+// awaitTransitions polls until no mapping is in transition, often enough to catch a transition that ends during a call.
 func (s *simConsumers) awaitTransitions(c *simClient, source simSource) {
 	for deadline := time.Now().Add(simFunctionTimeout + time.Second); time.Now().Before(deadline); time.Sleep(200 * time.Millisecond) {
 		if mappings, ok := s.listMappings(c, source); ok && !slices.ContainsFunc(mappings, lambda.Mapping.InTransition) {
@@ -298,7 +300,7 @@ func (s *simConsumers) awaitTransitions(c *simClient, source simSource) {
 	}
 }
 
-// ensureEnabled returns nil if the queue has mappings, and all are enabled. If not, it works towards that.
+// ensureEnabled returns nil if the queue has mappings and all are enabled. Otherwise it tries to create or enable them.
 func (s *simConsumers) ensureEnabled(c *simClient, source simSource) error {
 	mappings, ok := s.listMappings(c, source)
 	if len(mappings) == 0 {

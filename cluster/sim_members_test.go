@@ -12,12 +12,12 @@ import (
 	"holdfast.internal/cluster/peer"
 )
 
-// activeMembers returns those that have not been retired. It requires mu.
+// activeMembers returns the members that have not been retired. The caller must hold w.mu.
 func (w *simWorld) activeMembers() []*simMember {
 	return slices.DeleteFunc(slices.Clone(w.members), func(m *simMember) bool { return m.retired })
 }
 
-// memberOf returns the member whose disk has a Raft ID, or nil. It requires mu.
+// memberOf returns the member whose disk has the given Raft ID, or nil. The caller must hold w.mu.
 func (w *simWorld) memberOf(id raft.ServerID) *simMember {
 	for _, m := range w.members {
 		if m.disk.id() == id {
@@ -27,13 +27,14 @@ func (w *simWorld) memberOf(id raft.ServerID) *simMember {
 	return nil
 }
 
-// target is the member's own entry in its --cluster. It requires mu, except for the operator.
+// target returns the member's own entry in its --cluster list. Callers other than the membership change goroutine must
+// hold simWorld.mu.
 func (m *simMember) target() peer.Target {
 	return m.peers[slices.IndexFunc(m.peers, func(t peer.Target) bool { return t.Name == m.name })]
 }
 
-// injectMemberChange starts an operator, unless one is at work. The operator makes a few changes,
-// one after the other, and continues them in later storms.
+// injectMemberChange starts a simulated operator, unless one is running. The operator makes a few membership changes in
+// sequence, which may extend into later fault periods.
 func injectMemberChange(_ context.Context, r *rand.Rand, m *simMember) {
 	w, busy := m.w, false
 	w.locked(func() { busy, w.changing = w.changing, true })
@@ -43,7 +44,7 @@ func injectMemberChange(_ context.Context, r *rand.Rand, m *simMember) {
 	go func() {
 		defer w.locked(func() { w.changing = false })
 		for range 1 + r.IntN(3) {
-			for w.isMajorityOnly() { // a change may stop a member
+			for w.isMajorityOnly() { // wait for the liveness check, because a change may stop a member
 				time.Sleep(100 * time.Millisecond)
 			}
 			w.changeMembers(r)
@@ -56,7 +57,7 @@ func (w *simWorld) isMajorityOnly() (is bool) {
 	return is
 }
 
-// changeMembers makes one change. There are two to five voters after it.
+// changeMembers makes one random membership change that leaves two to five voters.
 func (w *simWorld) changeMembers(r *rand.Rand) {
 	var voters []*simMember
 	var peers []peer.Target
@@ -97,8 +98,8 @@ func (w *simWorld) changeMembers(r *rand.Rand) {
 	}
 }
 
-// completeChange repeats a change through any node until it is done. It waits while the liveness of
-// a majority is checked, except with a move: that majority may need the new address.
+// completeChange retries a membership change through random nodes until it is done. It pauses during the liveness check
+// of a majority, except for a move, because that majority may need the new address.
 func (w *simWorld) completeChange(r *rand.Rand, action MemberAction, m *simMember) {
 	change := MemberChange{Action: action, Name: m.name, Address: m.target().Address}
 	w.tracef("%s: member %s begins", m.name, action)

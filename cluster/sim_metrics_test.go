@@ -8,20 +8,20 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simClockError is how far a node's cluster time may be from the bubble's time, without clock skew.
+// simClockError bounds the difference between a node's cluster time and virtual time when there is no clock skew.
 const simClockError = 200 * time.Millisecond
 
-// simMetricTruth derives the metrics of simAlarms from the committed entries, without any node's
-// history. An entry takes effect at some time between its creation and its commit, and a node may
-// sample a minute until the next one ends. So a period can have several correct values.
+// simMetricTruth derives the expected metrics of simAlarms from the committed entries, independently of any node. A
+// period can have several correct values, because an entry takes effect at some time between its creation and its
+// commit, and a node may sample a minute until the next minute ends.
 type simMetricTruth struct {
-	created simEffect   // of simWatchedQueue
-	depths  []simEffect // its visible messages after each change
+	created simEffect   // creation of simWatchedQueue
+	depths  []simEffect // number of visible messages in simWatchedQueue after each change
 	sends   []simEffect
-	puts    []simEffect // of the custom metric
+	puts    []simEffect // data points of the custom metric
 }
 
-// simEffect is a value that a log entry caused.
+// simEffect is a metric value caused by a log entry, which took effect between earliest and latest.
 type simEffect struct {
 	value            float64
 	earliest, latest time.Time
@@ -66,11 +66,11 @@ func newSimMetricTruth(entries []*simEntry) *simMetricTruth {
 	return truth
 }
 
-// simPeriod is what a correct node can have for a period.
+// simPeriod records which results a correct node may see for one period of a metric.
 type simPeriod struct{ breaching, healthy, missing bool }
 
-// possibleStates returns the states to which an alarm of simAlarm can change for the period at start.
-// It follows the newest period that has data.
+// possibleStates returns the states that an alarm made by simAlarm may enter for the period that begins at start. The
+// state depends on the latest period that has data.
 func (truth *simMetricTruth) possibleStates(c *cloudwatch.Config, start time.Time) map[cloudwatch.StateValue]bool {
 	length, periods := time.Duration(c.Stat.Period/60)*simMinute, 3
 	if c.Stat.Period == 60 {
@@ -103,7 +103,7 @@ func (truth *simMetricTruth) possibleStates(c *cloudwatch.Config, start time.Tim
 	return states
 }
 
-// gauge is the maximum of one sample for each minute.
+// gauge returns the possible results for the maximum queue depth in a period, sampled once a minute.
 func (truth *simMetricTruth) gauge(from, to time.Time) simPeriod {
 	p := simPeriod{healthy: true, missing: truth.created.latest.After(to)}
 	for end := from.Add(simMinute); !end.After(to); end = end.Add(simMinute) {
@@ -121,7 +121,7 @@ func (truth *simMetricTruth) gauge(from, to time.Time) simPeriod {
 	return p
 }
 
-// counter is the number of sends between two samples.
+// counter returns the possible results for the number of sends in a period.
 func (truth *simMetricTruth) counter(from, to time.Time) simPeriod {
 	p := simPeriod{healthy: true, missing: truth.created.latest.After(to)}
 	for _, e := range truth.sends {
@@ -131,8 +131,8 @@ func (truth *simMetricTruth) counter(from, to time.Time) simPeriod {
 	return p
 }
 
-// custom is the maximum of the values that have their timestamp in the period. The evaluator may not
-// have seen those that were committed after it.
+// custom returns the possible results for the maximum of the custom metric's values stamped within a period. The
+// evaluator may have missed values that were committed after the period ended.
 func (truth *simMetricTruth) custom(from, to time.Time) simPeriod {
 	var p simPeriod
 	var seen, seenBreach bool

@@ -11,22 +11,22 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// simNetwork connects the peer ports with buffered streams, as TCP does: data arrives late, or the
-// connection breaks, but nothing is lost from the middle of a stream. It is guarded by mu.
+// simNetwork connects the peer ports with buffered streams. As with TCP, data may arrive late or the connection may
+// break, but nothing is lost from the middle of a stream. It is guarded by simWorld.mu.
 type simNetwork struct {
 	w     *simWorld
-	lan   *lan // for its listeners
+	lan   *lan // used only for its listeners
 	links map[lanLink]*simLink
-	conns []*simConn // the open ones
+	conns []*simConn // open connections
 
-	raftBytes int64 // written so far to raft's connections
+	raftBytes int64 // total bytes written to Raft connections
 }
 
-// simLink is one direction between two members.
+// simLink is a one-way network link between two members.
 type simLink struct {
-	cuts  int           // while there are any, data waits
-	delay time.Duration // the most that is added to each write
-	loss  float64       // the probability that a write is the end of its connection
+	cuts  int           // number of active cuts; data is held back while it is nonzero
+	delay time.Duration // maximum delay added to each write
+	loss  float64       // probability that a write breaks its connection
 }
 
 func newSimNetwork(w *simWorld) *simNetwork {
@@ -41,7 +41,7 @@ func (n *simNetwork) link(from, to *simMember) *simLink {
 	return n.links[key]
 }
 
-// changed has all readers look at their links again.
+// changed wakes all blocked readers, so that they recheck the state of their links.
 func (n *simNetwork) changed() {
 	for _, c := range n.conns {
 		c.wake()
@@ -111,18 +111,18 @@ type simConn struct {
 	owner   *simProcess
 	peer    *simConn
 	in, out *simLink
-	woken   chan struct{} // capacity 1
+	woken   chan struct{} // wakes a blocked reader; capacity 1
 
 	inbox                       []simSegment
-	broken                      bool // the inbox ends with an error, and takes no more
+	broken                      bool // the inbox ends with an error and accepts no more data
 	closed                      bool
-	hello                       []byte // the first write to either end
+	hello                       []byte // the connection's handshake: the first write to either end
 	readDeadline, writeDeadline time.Time
 }
 
 type simSegment struct {
 	due  time.Time
-	data []byte // nil: the connection is broken
+	data []byte // nil marks the point where the connection breaks
 }
 
 func (n *simNetwork) newConn(owner *simProcess, to *simMember) *simConn {
@@ -145,7 +145,7 @@ func (c *simConn) deliver(after time.Duration, data []byte) {
 	}
 }
 
-// breakAfter has the reader get an error after what is already on its way, and after d at least.
+// breakAfter makes reads fail once the data in transit has arrived and at least d has passed.
 func (c *simConn) breakAfter(d time.Duration) {
 	c.broken = c.broken && len(c.inbox) > 0
 	c.deliver(d, nil)
@@ -188,7 +188,8 @@ func (c *simConn) send(b []byte) error {
 	return nil
 }
 
-// isRaftHello reads the kind of a connection, which follows the magic and the format (package peer).
+// isRaftHello reports whether a handshake opens a Raft connection. The kind byte follows the magic and the format
+// version (see package peer).
 func isRaftHello(hello []byte) bool { return len(hello) > 5 && hello[5] == 1 }
 
 func isPast(t time.Time) bool { return !t.IsZero() && !time.Now().Before(t) }
@@ -212,7 +213,7 @@ func (c *simConn) Read(b []byte) (int, error) {
 	}
 }
 
-// receive reads what has arrived. If nothing has, retry is when that may change by itself.
+// receive reads the data that has arrived. If there is none, retry is the time at which to try again.
 func (c *simConn) receive(b []byte) (n int, retry time.Time, err error) {
 	c.owner.w.mu.Lock()
 	defer c.owner.w.mu.Unlock()

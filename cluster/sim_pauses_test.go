@@ -18,10 +18,10 @@ type simPauses struct {
 // simCallStack identifies the code path that leads to a pause.
 type simCallStack [5]uintptr
 
-// pause may hold up the calling goroutine during a storm, as a scheduler might.
+// pause may delay the calling goroutine while faults are being injected, as a scheduler might.
 //
-// Pauses at random calls nearly always hit the few busiest code paths. So, apart from simPauses,
-// the probability of a pause is inversely proportional to how often the run has taken the path.
+// Uniformly random pauses would nearly always hit the few busiest code paths. Unless a simPauses fault is active, the
+// probability of a pause is therefore inversely proportional to how often the run has taken the path.
 func (p *simProcess) pause() {
 	w := p.w
 	var stack simCallStack
@@ -33,7 +33,7 @@ func (p *simProcess) pause() {
 	w.locked(func() {
 		w.visits[stack]++
 		switch storm = w.storm; {
-		case storm == nil || p.node == nil: // Start holds mutexes
+		case storm == nil || p.node == nil: // never pause in Start, which holds mutexes
 		case w.dice.Float64() < p.pauses.probability:
 			w.reach("goroutine paused")
 			d = between(w.dice, 0, p.pauses.length)
@@ -48,7 +48,7 @@ func (p *simProcess) pause() {
 	}
 }
 
-// simFSM pauses at the failpoints before-apply and after-apply.
+// simFSM wraps the state machine to add random pauses where the failpoints before-apply and after-apply are.
 type simFSM struct {
 	raft.BatchingFSM
 	p *simProcess
@@ -63,7 +63,7 @@ func (f simFSM) ApplyBatch(entries []*raft.Log) []any {
 	return results
 }
 
-// pauseBeforeResponse stands for the failpoint before-answer.
+// pauseBeforeResponse may pause a request before it responds, simulating the failpoint before-answer.
 func (w *simWorld) pauseBeforeResponse(n *Node) {
 	if p := w.processOf(n); p != nil {
 		p.pause()

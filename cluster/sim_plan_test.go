@@ -18,25 +18,25 @@ const simDuration = 65 * time.Second
 // servicesVersion is the state version that added alarms, buses and schedules.
 const servicesVersion = 5
 
-// simPlan is what a seed chooses for its whole run. Leaving out faults lets the others go deeper
-// (swarm testing).
+// simPlan holds the parameters that a seed chooses for a whole run. Each plan omits some faults, so that the others are
+// explored more deeply (swarm testing).
 type simPlan struct {
 	size            int
-	version         uint32 // of the state, at the start
+	version         uint32 // initial state version
 	snapshotEntries uint64
-	retainedEntries int // of the log, before a snapshot
+	retainedEntries int // number of log entries kept before a snapshot's index
 	requestTimeout  time.Duration
 	latency         time.Duration
 	syncLatency     time.Duration
 
-	faults   []simFault         // each as often as its weight
+	faults   []simFault         // enabled faults, each repeated according to its weight
 	gap      time.Duration      // the mean time between faults that no event triggers
 	triggers map[string]float64 // for each event, the probability that it triggers faults
 
 	rarePathPauses float64 // the probability of a pause when a code path is first taken
 }
 
-// simEvents are the moments around which faults cluster.
+// simEvents lists the Raft events that can trigger faults, so that faults concentrate on critical moments.
 var simEvents = []string{
 	"term raised by 1", "term raised by more than 1", "vote", "leader elected", "log truncated", "snapshot installed", "configuration created",
 }
@@ -64,7 +64,7 @@ func newSimPlan(r *rand.Rand) simPlan {
 	for _, f := range simLeaderFaults() {
 		plan.faults = append(plan.faults, slices.Repeat([]simFault{f}, oneOf(r, 0, 2, 4))...)
 	}
-	plan.requestTimeout = oneOf(r, 500*time.Millisecond, time.Second, 3*time.Second, 10*time.Second) // a short one can end before an election does
+	plan.requestTimeout = oneOf(r, 500*time.Millisecond, time.Second, 3*time.Second, 10*time.Second) // a short timeout can expire during an election
 	return plan
 }
 
@@ -83,8 +83,8 @@ func (p simPlan) String() string {
 		p.size, p.version, p.snapshotEntries, p.retainedEntries, p.requestTimeout, p.latency, p.syncLatency, p.rarePathPauses, strings.Join(faults, ", "), when)
 }
 
-// simDelay returns a duration on one of the scales that matter: that of a message, of the election
-// timeout, of an election, or of the timeout of a Raft request.
+// simDelay returns a random duration on one of four time scales: a network message, the election timeout, an election,
+// or the timeout of a Raft request.
 func simDelay(r *rand.Rand) time.Duration {
 	scale := oneOf(r, 20*time.Millisecond, raftTimeout, 3*raftTimeout, raftIOTimeout)
 	return between(r, scale/2, scale*3/2)
@@ -95,23 +95,23 @@ func simOutage(r *rand.Rand) time.Duration {
 	return oneOf(r, simDelay(r), simDelay(r), between(r, 0, 15*time.Second))
 }
 
-// simStorm is a period in which faults are injected. They all end with it.
+// simStorm is a period in which faults are injected. All of its faults end when the period does.
 type simStorm struct {
 	ctx    context.Context
-	active int // faults; guarded by mu
+	active int // number of faults in progress; guarded by simWorld.mu
 
-	// triggers has a generator for each event, so that a replay whose events come in another order
-	// still has the same faults.
+	// triggers has a separate random generator for each event, so that a replay gets the same faults even if its events
+	// come in a different order.
 	triggers map[string]*rand.Rand
 }
 
-// simInterval is the time of one fault, by simWorld.now. To is 0 while the fault lasts.
+// simInterval records when one fault was active, in simWorld.now time. The field to is 0 until the fault ends.
 type simInterval struct {
 	fault, member string
 	from, to      time.Duration
 }
 
-// injectFaults runs one storm.
+// injectFaults injects random faults for one period (a simStorm) of 2 to 15 seconds.
 func (w *simWorld) injectFaults(r *rand.Rand) {
 	ctx, cancel := context.WithTimeout(context.Background(), between(r, 2*time.Second, 15*time.Second))
 	defer cancel()
@@ -136,7 +136,7 @@ func (w *simWorld) injectFaults(r *rand.Rand) {
 	w.tracef("faults end")
 }
 
-// event counts an event of simEvents, traces it with details, and may trigger faults. It requires mu.
+// event counts and traces one of simEvents, and may trigger faults. The caller must hold w.mu.
 func (w *simWorld) event(p *simProcess, name, details string, args ...any) {
 	w.reach(name)
 	w.tracef("%s: %s, %s", p.name, name, fmt.Sprintf(details, args...))
@@ -156,11 +156,11 @@ func (w *simWorld) event(p *simProcess, name, details string, args ...any) {
 	}
 }
 
-// fork returns a generator for another goroutine.
+// fork derives a new random generator from r, for use by another goroutine.
 func fork(r *rand.Rand) *rand.Rand { return rand.New(rand.NewPCG(r.Uint64(), 0)) }
 
-// strike starts a fault after a delay. Without a victim it picks one, and prefers the latest
-// leader. It requires mu.
+// strike starts a random fault after delay. If victim is nil, strike picks a member at random, with a bias toward the
+// latest leader. The caller must hold w.mu.
 func (w *simWorld) strike(r *rand.Rand, victim *simMember, delay time.Duration) {
 	storm, fault := w.storm, oneOf(r, w.plan.faults...)
 	if victim == nil {

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/internal/lib/ctxtime"
 )
 
-// simPoint is a kind of call from a node into the simulation, at which a fault can strike.
+// simPoint names a kind of call from a node into the simulation, such as a log write, where a fault can be injected.
 type simPoint string
 
 const (
@@ -19,22 +19,22 @@ const (
 
 var errSimDisk = fmt.Errorf("injected disk error: %w", syscall.EIO)
 
-// simTrap is what happens in some consecutive syncs at a point.
+// simTrap is a fault that affects a number of consecutive fsyncs at one simPoint.
 type simTrap struct {
-	skip, times int // how many syncs pass before it, and how many it affects
+	skip, times int // number of syncs to let pass first, and number of syncs to affect
 
 	name   string
 	delay  time.Duration
-	action func() // called after the delay, with mu held
+	action func() // called after the delay, with simWorld.mu held
 	err    error
 }
 
-// sync takes the time of an fsync, and springs the trap of its point.
+// sync simulates the latency of an fsync, and triggers the simTrap that is set for point, if any.
 func (p *simProcess) sync(point simPoint) error {
 	w := p.w
 	var latency time.Duration
 	w.locked(func() {
-		if len(w.raft.committed) > 0 && !p.crashed() { // the bootstrap writes with a mutex held
+		if len(w.raft.committed) > 0 && !p.crashed() { // no latency in the bootstrap, which holds a mutex
 			latency = between(w.dice, w.plan.syncLatency/4, w.plan.syncLatency)
 		}
 	})

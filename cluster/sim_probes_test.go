@@ -18,24 +18,24 @@ import (
 )
 
 const (
-	simProbedQueue     = "probed"  // is empty most of the time
-	simScratchQueue    = "scratch" // comes and goes, and is the dead-letter queue of simProbedQueue
+	simProbedQueue     = "probed"  // empty most of the time
+	simScratchQueue    = "scratch" // repeatedly created and deleted; dead-letter queue of simProbedQueue
 	simScratchTopic    = "scratch"
-	simVisibilityQueue = "lease" // only sendThenPoll uses it
+	simVisibilityQueue = "lease" // used only by sendThenPoll
 )
 
-// simProbes are clients without a model of their own: the audit judges their responses. They read,
-// change resources, and send bursts of requests through the nodes that faults single out.
+// simProbes drives clients that have no model of their own; simAudit checks their responses. They read, change
+// resources, and send bursts of requests through the nodes that faults target.
 type simProbes struct {
 	w    *simWorld
 	load *simLoad
 
 	mu      sync.Mutex
-	stopped bool // also before the start
+	stopped bool // true whenever run is not active, including before it starts
 	running sync.WaitGroup
 }
 
-// simReads returns the linearizable reads about some queues and topics.
+// simReads returns the linearizable read commands that query the given queues and topics.
 func simReads(queues, topics []string) []raftfsm.Command {
 	reads := []raftfsm.Command{
 		sqs.ListQueues{Account: simAccount, Limit: 100}, sns.ListTopics{Account: simAccount, Limit: 100}, sns.ListSubscriptions{Account: simAccount, Limit: 100},
@@ -58,7 +58,7 @@ func (s *simProbes) setUp() error {
 	return s.load.newClient().runAll(sqs.CreateQueue{Queue: simQueueKey(simProbedQueue)}, sqs.CreateQueue{Queue: simQueueKey(simVisibilityQueue)})
 }
 
-// run runs the clients until ctx is done, and waits for their last requests.
+// run runs the clients until ctx is done, then waits for their outstanding requests.
 func (s *simProbes) run(ctx context.Context) {
 	s.mu.Lock()
 	s.stopped = false
@@ -74,7 +74,7 @@ func (s *simProbes) roles() []simRole {
 	return []simRole{s.read, s.read, s.read, s.change, s.change, s.change, s.send, s.poll, s.poll, s.sync, s.queryLeader}
 }
 
-// start starts a client that prefers a node, unless the clients have stopped.
+// start starts a client that sends its requests to n. It does nothing once the probes have stopped.
 func (s *simProbes) start(n *Node, role simRole) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -85,7 +85,7 @@ func (s *simProbes) start(n *Node, role simRole) {
 	}
 }
 
-// burst starts clients in some roles on a node for a while, at a mean interval.
+// burst starts clients in the given roles on n, at the given mean interval, for the duration d.
 func (s *simProbes) burst(ctx context.Context, n *Node, d, interval time.Duration, roles ...simRole) {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	defer cancel()
@@ -94,7 +94,7 @@ func (s *simProbes) burst(ctx context.Context, n *Node, d, interval time.Duratio
 	}
 }
 
-// do makes a request, whose client may give up early.
+// do makes a request, sometimes with a very short client timeout, and reports whether it succeeded.
 func (s *simProbes) do(c *simClient, request simRequest) bool {
 	if c.random.IntN(6) == 0 {
 		c.timeout = between(c.random, time.Microsecond, oneOf(c.random, 4*s.w.plan.latency+s.w.plan.syncLatency, time.Second))
@@ -102,7 +102,8 @@ func (s *simProbes) do(c *simClient, request simRequest) bool {
 	return c.do(request)
 }
 
-// guard adds preconditions to some commands. Access is open, so those that say otherwise are outdated.
+// guard sometimes adds preconditions to command. Access control is off in the simulation, so a command whose
+// preconditions say that it is enforced must be rejected.
 func (s *simProbes) guard(c *simClient, command raftfsm.Command) simRequest {
 	if c.random.IntN(4) > 0 {
 		return simCommand(command)
@@ -131,7 +132,7 @@ func (s *simProbes) read(c *simClient) {
 	})
 }
 
-// change makes one of the changes that no other client makes. Many are rejected.
+// change makes a random change to a queue or topic, of a kind that no other client makes. Many are rejected.
 func (s *simProbes) change(c *simClient) {
 	probed, scratch, topic := simQueueKey(simProbedQueue), simQueueKey(simScratchQueue), simTopicKey(simScratchTopic)
 	text, number := fmt.Sprint("client-", c.process), fmt.Sprint(1+c.random.IntN(20))
@@ -167,7 +168,7 @@ func (s *simProbes) send(c *simClient) {
 	s.do(c, c.sendTo(oneOf(c.random, simProbedQueue, simProbedQueue, simScratchQueue), c.random.IntN(8) == 0))
 }
 
-// sendTo is the request that sends one message, outside the history.
+// sendTo returns a simRequest that sends one message, without recording it in the history.
 func (c *simClient) sendTo(queue string, large bool) simRequest {
 	body := fmt.Append(nil, c.process)
 	if large {
@@ -178,7 +179,7 @@ func (c *simClient) sendTo(queue string, large bool) simRequest {
 	return simCommand(command, sqs.AppendContent(nil, &sqs.Content{MessageID: id, Body: body}))
 }
 
-// poll receives, and deletes most of what it gets. Some clients disconnect while they wait.
+// poll receives messages and usually deletes them. Some clients disconnect while they wait.
 func (s *simProbes) poll(c *simClient) {
 	p := simPoll(oneOf(c.random, simProbedQueue, simProbedQueue, simProbedQueue, simScratchQueue), oneOf(c.random, 0, c.seconds(1, 3)))
 	if c.random.IntN(6) == 0 {
@@ -194,7 +195,8 @@ func (s *simProbes) poll(c *simClient) {
 	}
 }
 
-// sendThenPoll sends a message, and polls another node as soon as no leader lease can excuse an empty response.
+// sendThenPoll sends a message, waits until a leader lease can no longer justify a stale empty response, and then polls
+// the node polled.
 func (s *simProbes) sendThenPoll(c *simClient, polled *Node) {
 	if !c.do(c.sendTo(simVisibilityQueue, false)) {
 		return
@@ -210,7 +212,7 @@ func simPoll(queue string, wait time.Duration) line.Poll {
 	return line.Poll{Command: sqs.ReceiveMessage{Queue: simQueueKey(queue), MaxMessages: 10, VisibilityTimeout: 2 * time.Second}, Wait: wait}
 }
 
-// simAliveFor is the line.Poll.Alive of a client that disconnects after a while.
+// simAliveFor returns a line.Poll.Alive function for a client that disconnects after d.
 func simAliveFor(d time.Duration) func() bool {
 	leaves := time.Now().Add(d)
 	return func() bool { return time.Now().Before(leaves) }
@@ -229,7 +231,7 @@ func (s *simProbes) receive(c *simClient, p line.Poll) (d Delivery, ok bool) {
 
 func (s *simProbes) sync(c *simClient) { s.do(c, s.syncRequest) }
 
-// syncRequest checks the read that precedes a view of a node's own state.
+// syncRequest checks that after Node.Sync, the node has applied every entry that was acknowledged before the call.
 func (s *simProbes) syncRequest(ctx context.Context, n *Node, _ []history.Operation) error {
 	floor := simAuditOf(ctx).acknowledgedBy(s.w.now())
 	err := n.Sync(ctx)
@@ -246,7 +248,7 @@ type simLeaderResponse struct {
 	Leads  bool
 }
 
-// newLeaderQuery registers the query on a node that has just started.
+// newLeaderQuery registers the simulation's leader query on a node that has just started.
 func (p *simProcess) newLeaderQuery(n *Node) func(context.Context, time.Duration) (simLeaderResponse, error) {
 	return NewLeaderQuery(n, "simulation", func(input time.Duration) simLeaderResponse {
 		return simLeaderResponse{input, p.name, n.group.leading.Load()}
@@ -255,8 +257,8 @@ func (p *simProcess) newLeaderQuery(n *Node) func(context.Context, time.Duration
 
 func (s *simProbes) queryLeader(c *simClient) { s.do(c, s.leaderQueryRequest) }
 
-// leaderQueryRequest checks that a node which acts as the leader has run this very query. It may have
-// been deposed: leader queries are not linearizable.
+// leaderQueryRequest checks that a leader query is executed, with the right input, by a node that acts as leader. That
+// node may have been deposed, because leader queries are not linearizable.
 func (s *simProbes) leaderQueryRequest(ctx context.Context, n *Node, _ []history.Operation) error {
 	p, input := s.w.processOf(n), s.w.now()
 	if p == nil {
@@ -269,8 +271,8 @@ func (s *simProbes) leaderQueryRequest(ctx context.Context, n *Node, _ []history
 	return err
 }
 
-// checkService needs a cluster without faults. There must be a round in which every node serves every
-// kind of request in time. So must a follower that reaches the leader only through another member.
+// checkService checks that eventually every node serves every kind of request in time, including a follower that
+// reaches the leader only through another member. All faults must have ended.
 func (s *simProbes) checkService() {
 	w, r := s.w, s.w.random("service")
 	w.await("service by all members", simLivenessLimit, func() error {
@@ -308,7 +310,7 @@ func (s *simProbes) useNode(n *Node, relayed bool) error {
 	requests := []simRequest{
 		simCommand(sqs.CreateQueue{Queue: simQueueKey(queue)}), simCommand(sqs.GetQueueAttributes{Queue: simQueueKey(queue)}), s.leaderQueryRequest,
 	}
-	if !relayed { // such a node gets no entries
+	if !relayed { // a relayed follower gets no entries, so it cannot sync
 		requests = append(requests, s.syncRequest)
 	}
 	for i, request := range requests {
@@ -316,7 +318,7 @@ func (s *simProbes) useNode(n *Node, relayed bool) error {
 			return fmt.Errorf("request %d to %s: %s", i, o.Node, o.Error)
 		}
 	}
-	// The first poll is ahead in the queue, but its client leaves before the message arrives.
+	// The first poll is ahead in the long-poll queue, but its client disconnects before the message arrives.
 	const step = 150 * time.Millisecond
 	abandoned, send := simPoll(queue, time.Minute), c.sendTo(queue, c.random.IntN(2) == 0)
 	abandoned.Alive = simAliveFor(step)

@@ -14,44 +14,44 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// simMember is a machine. A supervisor restarts its process unless it is to be down.
+// simMember is a simulated host. A supervisor restarts its process unless a fault is keeping the host down.
 type simMember struct {
 	w     *simWorld
 	name  string
-	peers []peer.Target // its --cluster
-	skew  atomic.Int64  // of its wall clock, in nanoseconds
+	peers []peer.Target // the member's --cluster list
+	skew  atomic.Int64  // offset of the member's wall clock, in nanoseconds
 
-	lowDisk atomic.Int32 // how many faults keep its free space below the reserve
+	lowDisk atomic.Int32 // number of active faults that keep free disk space below the reserve
 
 	disk      *simDisk
-	process   *simProcess   // nil while it is down
-	downUntil time.Duration // by simWorld.now
-	removed   bool          // from the cluster
-	retired   bool          // some time after its removal; it stays down
+	process   *simProcess   // nil while the member is down
+	downUntil time.Duration // earliest restart, in simWorld.now time
+	removed   bool          // whether the member has been removed from the cluster
+	retired   bool          // set some time after removal; a retired member is never restarted
 }
 
-// simProcess is a node from its start to its crash. After that the node still runs until it is
-// closed, but without a network and on a copy of the disk; its results must be ignored.
+// simProcess is one run of a node, from start to crash. After the crash, the Node keeps running until it is closed, but
+// without a network and on a copy of the disk, so its results must be ignored.
 type simProcess struct {
 	*simMember
 	node *Node           // nil until Start has returned
-	ctx  context.Context // done when it has crashed
+	ctx  context.Context // canceled when the process crashes
 
 	cancel   context.CancelFunc
 	closing  atomic.Bool
-	stores   *store.Stores // for what the node keeps outside of simDisk's own fields
+	stores   *store.Stores // the node's stores, from which unmount saves the commit mark and notes
 	storage  *simStorage
 	listener *lanListener
 	traps    map[simPoint]simTrap
 	pauses   simPauses
-	stalled  bool // a fault has delayed it, so its watchdog may end it
+	stalled  bool // a fault has delayed the process, so a watchdog exit is legitimate
 
-	writesResume <-chan struct{} // unless it is nil, writes to the log wait until it is closed
-	stuckWrites  atomic.Int32    // how many do
+	writesResume <-chan struct{} // if non-nil, log writes block until it is closed
+	stuckWrites  atomic.Int32    // number of writes blocked on writesResume
 	leaderQuery  func(context.Context, time.Duration) (simLeaderResponse, error)
 }
 
-// bootstrap starts the first members, and waits for their cluster.
+// bootstrap starts the initial members, and waits until they have formed a cluster.
 func (w *simWorld) bootstrap() {
 	var peers []peer.Target
 	for i := range w.plan.size {
@@ -74,7 +74,7 @@ func (w *simWorld) bootstrap() {
 
 func simTarget(name string) peer.Target { return peer.Target{Name: name, Address: name + ":1"} }
 
-// addMember adds a machine with an empty disk.
+// addMember adds a simulated host with an empty disk, and starts its supervisor.
 func (w *simWorld) addMember(name string, peers []peer.Target) *simMember {
 	m := &simMember{w: w, name: name, peers: peers}
 	w.locked(func() {
@@ -101,7 +101,7 @@ func (m *simMember) supervise() {
 	}
 }
 
-// newProcess requires mu.
+// newProcess creates the member's next process and its node configuration. The caller must hold simWorld.mu.
 func (m *simMember) newProcess() (*simProcess, Config) {
 	w, address := m.w, m.target().Address
 	p := &simProcess{simMember: m, listener: w.net.lan.listen(address), traps: map[simPoint]simTrap{}}
@@ -133,7 +133,7 @@ func (m *simMember) newProcess() (*simProcess, Config) {
 	return p, c
 }
 
-// callEndpoint keeps a crashed process from making deliveries.
+// callEndpoint passes a delivery to the simulated endpoint or function, unless the process has crashed.
 func (p *simProcess) callEndpoint(ctx context.Context, r delivery.Request) delivery.Result {
 	if p.crashed() {
 		return delivery.Result{Class: delivery.Retryable, Cause: delivery.TimedOut}
@@ -156,16 +156,16 @@ func (p *simProcess) run(config Config) {
 	p.close()
 }
 
-// close closes the node, and reports false if another call does. Close would wait on a mutex then.
+// close closes the node. It returns false if another call got there first, since a second Close would block on a mutex.
 func (p *simProcess) close() bool {
 	if p.closing.Swap(true) {
 		return false
 	}
-	p.node.Close() // it fails if the node is still in a write, which after a disk error is forever
+	p.node.Close() // fails if a write is still blocked, which after a disk error is forever
 	return true
 }
 
-// exit handles a node that ends itself, which only a fault of its disk justifies.
+// exit handles a node's fatal error. Unless an injected disk fault or stall explains the error, the run fails.
 func (p *simProcess) exit(code int, err error) {
 	p.w.mu.Lock()
 	defer p.w.mu.Unlock()
@@ -181,8 +181,8 @@ func (p *simProcess) exit(code int, err error) {
 
 func (p *simProcess) crashed() bool { return p.ctx.Err() != nil }
 
-// call runs f, which calls the node, and reports whether it returned before the process crashed. A
-// real caller loses its connection then, but here a node whose disk has failed would block it forever.
+// call runs f, which calls the node, and reports whether f returned before the process crashed. A real caller would
+// lose its connection in a crash, but a simulated node whose disk has failed would block the caller forever.
 func (p *simProcess) call(f func()) bool {
 	returned := make(chan struct{})
 	go func() {
@@ -196,8 +196,8 @@ func (p *simProcess) call(f func()) bool {
 	return !p.crashed()
 }
 
-// crash ends the process at this instant. A power loss also drops unsynced writes, and data that is
-// on its way to other nodes. It requires mu.
+// crash kills the process immediately. A power loss also drops unsynced writes and data in transit to other nodes. The
+// caller must hold simWorld.mu.
 func (p *simProcess) crash(powerLoss bool) {
 	if p.crashed() {
 		return
@@ -211,7 +211,7 @@ func (p *simProcess) crash(powerLoss bool) {
 	p.w.net.disconnect(p, powerLoss)
 }
 
-// stop crashes the member's process, if any, and keeps it down for at least d. It requires mu.
+// stop crashes the member's process, if any, and keeps it down for at least d. The caller must hold simWorld.mu.
 func (m *simMember) stop(d time.Duration, powerLoss bool) {
 	m.downUntil = max(m.downUntil, m.w.now()+d)
 	if m.process != nil {

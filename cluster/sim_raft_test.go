@@ -14,25 +14,24 @@ import (
 	"holdfast.internal/wal"
 )
 
-// simRaft checks Raft's invariants before each write to a disk. It knows every entry that a leader
-// has ever created; together they form a tree, of which the committed entries are one path.
-// All methods require mu.
+// simRaft checks Raft's invariants before each write to a disk. It tracks every entry that any leader has created.
+// These entries form a tree, in which the committed entries are one path. All methods require simWorld.mu to be held.
 type simRaft struct {
 	w         *simWorld
-	disks     []*simDisk // including those that were replaced
+	disks     []*simDisk // all disks, including those of replaced members
 	entries   map[simPosition]*simEntry
 	committed []*simEntry
 	configs   []*simEntry                         // the configuration entries, in the order of their creation
-	leaders   map[uint64]*simDisk                 // by term
-	votes     map[uint64]map[raft.ServerID]string // by term and voter
-	digests   map[uint64][]simDigest              // by index
+	leaders   map[uint64]*simDisk                 // disk of each term's leader
+	votes     map[uint64]map[raft.ServerID]string // candidate voted for, by term and voter
+	digests   map[uint64][]simDigest              // recorded state digests, by log index
 	reference *raftfsm.Machine                    // applies the committed entries, and never restores a snapshot
 
-	snapshots     []simStoredSnapshot // a uniform sample
+	snapshots     []simStoredSnapshot // uniform random sample of the nodes' snapshots
 	snapshotCount int
 }
 
-// simDigest is the state that a member had at an index.
+// simDigest is the digest of one member's state at some log index.
 type simDigest struct {
 	member string
 	sum    uint64
@@ -44,11 +43,11 @@ type simEntry struct {
 	raft.Log
 	previous    *simEntry
 	config      *simEntry          // the latest configuration entry, which may be this one
-	servers     raft.Configuration // if this is one
-	committedBy uint64             // it was committed in this term or an earlier one; 0: not yet
-	committedAt time.Time          // or earlier
+	servers     raft.Configuration // set only in a configuration entry
+	committedBy uint64             // upper bound on the term in which the entry was committed; 0 if uncommitted
+	committedAt time.Time          // upper bound on the time of the commit
 
-	// What the entry did in simRaft.reference, once checkDigests has applied it.
+	// The entry's effects on simRaft.reference, set once checkDigests has applied it.
 	applied    *raftfsm.Applied
 	at         sqs.Time
 	operations []*simOperation
@@ -83,7 +82,7 @@ func (r *simRaft) newDisk(name string) *simDisk {
 	return d
 }
 
-// voters returns those of the configuration that is in effect at the entry.
+// voters returns the IDs of the voters in the configuration that is in effect at e.
 func (e *simEntry) voters() (ids []raft.ServerID) {
 	for _, s := range e.config.servers.Servers {
 		if s.Suffrage == raft.Voter {
@@ -101,7 +100,7 @@ func (e *simEntry) hasMajority(agrees func(raft.ServerID) bool) bool {
 
 func (r *simRaft) lastCommitted() *simEntry { return r.committed[len(r.committed)-1] }
 
-// entryOn returns what a disk durably has at an index, or nil.
+// entryOn returns the entry that is durable on d at index, or nil.
 func (r *simRaft) entryOn(d *simDisk, index uint64) *simEntry {
 	if index == d.snapshot.Index {
 		return r.entries[simPosition{index, d.snapshot.Term}]
@@ -160,11 +159,11 @@ func (r *simRaft) checkAppend(p *simProcess, entries []*raft.Log) {
 	}
 }
 
-// create records an entry that no disk had before, so p acts as the leader of its term.
+// create records an entry that no disk has stored before, which means that p acts as the leader of the entry's term.
 func (r *simRaft) create(p *simProcess, stored *raft.Log, previous *simEntry) *simEntry {
 	e := &simEntry{Log: *stored, previous: previous}
 	r.entries[simPosition{e.Index, e.Term}] = e
-	if previous != nil { // all members store the first entry
+	if previous != nil { // skip the bootstrap entry, which every member writes without a leader
 		e.config = previous.config
 		r.checkLeader(p, e)
 	}
@@ -237,8 +236,8 @@ func (r *simRaft) checkSnapshot(p *simProcess, meta raft.SnapshotMeta, data []by
 	}
 }
 
-// observe learns what the nodes have applied. Since it runs before each change of a disk, it sees
-// the disks as they were when the entries were applied.
+// observe records which entries the nodes have applied. It runs before each change to a disk, so it sees the disks as
+// they were when the entries were applied.
 func (r *simRaft) observe() {
 	for _, m := range r.w.members {
 		if p := m.process; p != nil {
@@ -282,7 +281,7 @@ func (r *simRaft) commit(p *simProcess, at simPosition) *simEntry {
 	durable := func(id raft.ServerID) bool {
 		return slices.ContainsFunc(r.disks, func(d *simDisk) bool { return d.id() == id && r.holds(d, e) })
 	}
-	// The leader counts by its latest configuration, which may come after the entry.
+	// The leader computes the quorum from its latest configuration, which may be newer than the entry.
 	if !slices.ContainsFunc(r.configs, func(c *simEntry) bool { return (c == e.config || c.Index > e.Index) && c.hasMajority(durable) }) {
 		r.failf("%s commits entry %d, which is not durable on a majority of %v", p.name, e.Index, e.voters())
 	}
@@ -335,7 +334,7 @@ func (e *simEntry) decodeOperations() error {
 	return err
 }
 
-// latestTerm is the highest term that has had a leader.
+// latestTerm returns the highest term that has had a leader.
 func (r *simRaft) latestTerm() uint64 { return slices.Max(slices.Collect(maps.Keys(r.leaders))) }
 
 // isStored reports whether the log of any member has the entry.

@@ -36,14 +36,14 @@ type simReplica struct {
 	snapshots raft.SnapshotStore
 	effects   simEffects
 
-	dir    string // empty if it is in memory
+	dir    string // data directory; empty for an in-memory replica
 	stores *store.Stores
 }
 
-// simEffects is all that an entry shows to the rest of a node.
+// simEffects holds everything that applying an entry makes visible outside the state machine.
 type simEffects struct {
 	Outcomes    []raftfsm.Outcome
-	Contents    []string // checksums
+	Contents    []string // checksums of the returned message contents
 	Steps       []raftfsm.Step
 	QueueEvents []sqs.Event
 	TopicEvents []sns.Event
@@ -87,7 +87,7 @@ func simChecksum(fetch raftfsm.Fetch) string {
 	return fmt.Sprint(crc32.ChecksumIEEE(content), err)
 }
 
-// reads returns what clients, operators and workers can read of the state, by name.
+// reads returns everything that clients, operators and workers can read from the state, keyed by a label.
 func (r *simReplica) reads() map[string]any {
 	reads := map[string]any{
 		"settings": r.Settings(), "identities": r.Identities(), "history": r.History(),
@@ -102,7 +102,7 @@ func (r *simReplica) reads() map[string]any {
 		reads["internal topics"] = slices.Concat(v.Topics().InternalTopics(target.Events), v.Topics().InternalTopics(target.Scheduler))
 		reads["sessions"], reads["lag"] = []int{v.Sessions(), v.Unacknowledged()}, v.Lag()
 		reads["drops"], reads["losses"] = v.DropTotals(), losses.Recent(now)
-		for item := range v.Usage() { // the memory is an estimate, which may differ
+		for item := range v.Usage() { // omit memory usage, an estimate that may differ between replicas
 			if item.Count > 0 {
 				reads[fmt.Sprint("usage of ", item.Account, " in ", item.Kind.Name)] = []int{item.Count, item.Bodies}
 			}
@@ -140,9 +140,9 @@ func (r *simReplica) reads() map[string]any {
 	return reads
 }
 
-// missesTick reports whether a restored replica would not ask for a tick by a future time. It may ask
-// earlier, since it knows the windows of the settings only from its next command on. A tick that is
-// already due may be for the remains of a deleted topic, which are in no snapshot.
+// missesTick reports whether a restored replica would fail to request a tick by the future time at. An earlier tick is
+// fine, because the replica learns the configured time windows only with its next command. A tick that is already due
+// is ignored: it may be for the cleanup of a deleted topic, which snapshots omit.
 func (r *simReplica) missesTick(at sqs.Time) bool {
 	var now sqs.Time
 	r.View(func(v raftfsm.View) { now = v.Now() })
@@ -196,26 +196,27 @@ func (r *simReplica) readSnapshot(read func(meta *raft.SnapshotMeta, data io.Rea
 	return errors.Join(read(meta, data), data.Close())
 }
 
-// simReplay compares a machine that applies every entry with one that is restored from a snapshot
-// again and again. Digests cannot do that: they hash a snapshot's encoding, and so miss what it omits.
+// simReplay compares a state machine that applies every entry with one that is repeatedly restored from snapshots.
+// Digests cannot replace this check: they hash the snapshot encoding, and so miss any state that it omits.
 type simReplay struct {
 	w        *simWorld
 	random   *rand.Rand
 	replayed *simReplica
 	restored *simReplica
-	lagging  *simReplica // installs the next snapshot of restored, and then takes its place
+	lagging  *simReplica // installs the next snapshot taken by restored, then swaps roles with it
 
 	restoredAt uint64
 }
 
 const (
-	// simRestoresPerReplay is about how often the machine is restored in the committed entries, and again after them.
+	// simRestoresPerReplay is the approximate number of restores during the committed entries, and again during the
+	// generated entries that follow.
 	simRestoresPerReplay = 4
 
 	// simKeptSnapshots is how many of the nodes' own snapshots are checked.
 	simKeptSnapshots = 4
 
-	// simRepeatedEntries is how many entries follow the committed ones.
+	// simRepeatedEntries is the number of generated entries that are appended to the committed log.
 	simRepeatedEntries = 200
 )
 
@@ -226,8 +227,8 @@ type simStoredSnapshot struct {
 	data   []byte
 }
 
-// checkReplay replays the committed entries, for the audit and for the comparison with restored
-// machines. In a quarter of the seeds, those have real data directories.
+// checkReplay replays the committed entries, both for the audit and to compare them with restored state machines. For a
+// quarter of the seeds, the restored state machines use real data directories.
 func (w *simWorld) checkReplay() {
 	var entries []*simEntry
 	var stored []simStoredSnapshot
@@ -265,9 +266,9 @@ func (w *simWorld) checkReplay() {
 	}
 }
 
-// useDataDirs returns the function that removes them.
+// useDataDirs moves the restored replicas to real data directories, and returns a function that removes them.
 func (p *simReplay) useDataDirs() (remove func()) {
-	dir, err := os.MkdirTemp("", "holdfast-sim") // a seed exits without running the test's cleanup
+	dir, err := os.MkdirTemp("", "holdfast-sim") // not t.TempDir: the process exits without running cleanups
 	p.must(err)
 	for i, r := range []*simReplica{p.restored, p.lagging} {
 		r.dir = filepath.Join(dir, fmt.Sprint(i))
@@ -296,8 +297,8 @@ func (p *simReplay) run(log []*raft.Log, applied func(i int)) {
 	}
 }
 
-// restore takes a snapshot, and writes it after the machine has applied more entries. Then that
-// machine restarts from it, or the other one installs it.
+// restore takes a snapshot of p.restored, and persists it only after applying the entries in meanwhile. Then either
+// that replica restarts from the snapshot, or p.lagging installs it.
 func (p *simReplay) restore(meanwhile []*raft.Log) {
 	from, index := p.restored, p.restored.AppliedIndex()
 	snapshot, err := from.Snapshot()
@@ -350,9 +351,8 @@ func (p *simReplay) compareReads(r *simReplica, source string) {
 	p.w.reach("restored state compared with the log")
 }
 
-// repetitions returns entries that continue the log with its own operations, in and out of their
-// sessions, at ever longer intervals. They reach what a seed is too short for: every kind of
-// deduplication, and the expiry of all that expires.
+// repetitions generates entries that repeat the log's operations, with and without their sessions, at growing
+// intervals. They cover what a run is too short for: every kind of deduplication and of expiry.
 func (p *simReplay) repetitions(log []*raft.Log) (more []*raft.Log) {
 	byKind := map[string][]raftfsm.Operation{}
 	var kinds []string
@@ -368,13 +368,13 @@ func (p *simReplay) repetitions(log []*raft.Log) (more []*raft.Log) {
 			bare, _ := raftfsm.Unguard(c)
 			kind := simServices.CommandName(bare)
 			if byKind[kind] = append(byKind[kind], o); len(byKind[kind]) == 1 || len(byKind[kind])%50 == 0 {
-				kinds = append(kinds, kind) // rare kinds get more than their share
+				kinds = append(kinds, kind) // overweight the rare kinds of command
 			}
 		}
 	}
 	last := log[len(log)-1]
 	for i := range simRepeatedEntries {
-		now = now.Add(time.Duration(float64(10*time.Millisecond) * math.Pow(1.085, float64(i)))) // about two weeks in all
+		now = now.Add(time.Duration(float64(10*time.Millisecond) * math.Pow(1.085, float64(i)))) // the intervals add up to about two weeks
 		data := raftfsm.AppendEntryHeader(nil, p.replayed.Version(), now)
 		for range 3 {
 			o := oneOf(p.random, byKind[oneOf(p.random, kinds...)]...)

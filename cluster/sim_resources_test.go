@@ -37,11 +37,11 @@ var simTopics = map[string]checker.Topic{
 	"posts":       {Endpoints: true, Retries: 3, RetryDelay: time.Second},
 }
 
-// simSubscriber is a subscription, and the queue of the same name that gets its messages or, for
-// an endpoint, its dead letters.
+// simSubscriber is a subscription together with a queue of the same name. The queue receives the messages or, for an
+// HTTP subscription, the dead letters.
 type simSubscriber struct {
 	topic, name string
-	fromLevel   int // of its filter policy; 0: it has none
+	fromLevel   int // lowest level that the filter policy accepts; 0 for no filter policy
 }
 
 var simSubscribers = []simSubscriber{
@@ -50,7 +50,7 @@ var simSubscribers = []simSubscriber{
 
 const simEndpointURL = "http://127.0.0.1/"
 
-// simSigningKey is short, because generating a real key would be a large part of a seed's CPU time.
+// simSigningKey generates a 1,024-bit key, because a full-size key would take much of a run's CPU time.
 func simSigningKey() (raftfsm.SigningKey, error) {
 	private, err := rsa.GenerateKey(rand.Reader, 1024)
 	if err != nil {
@@ -109,8 +109,8 @@ func (q simQueue) create() raftfsm.Command {
 	return c
 }
 
-// create uses raw delivery, which needs no signature for each message. A FIFO topic signs nothing,
-// and shows its sequence numbers only in the envelope.
+// create returns the commands that set up the subscription. Standard topics use raw delivery, to avoid signing each
+// message. FIFO topics sign nothing, and show their sequence numbers only in the envelope.
 func (s simSubscriber) create(number byte) []raftfsm.Command {
 	topic, settings, fifo := simTopicKey(s.topic), simTopics[s.topic], sns.IsFIFO(s.topic)
 	createTopic := sns.CreateTopic{Topic: topic}

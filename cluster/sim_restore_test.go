@@ -21,7 +21,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// simBackup is the snapshot in a backup, and what the clients know of its contents.
+// simBackup holds the snapshot of a backup, and the client history that describes its contents.
 type simBackup struct {
 	meta      *raft.SnapshotMeta
 	snapshot  []byte
@@ -31,7 +31,7 @@ type simBackup struct {
 
 // backUp takes a backup through n. Faults may make it fail.
 func (l *simLoad) backUp(ctx context.Context, n *Node) (simBackup, error) {
-	var acknowledged uint64 // the backup must have this entry, whatever its own index is
+	var acknowledged uint64 // highest acknowledged index, which the backup must include
 	for _, o := range l.recorder.Operations() {
 		acknowledged = max(acknowledged, o.Index)
 	}
@@ -44,17 +44,17 @@ func (l *simLoad) backUp(ctx context.Context, n *Node) (simBackup, error) {
 	return simBackup{meta, snapshot, n.Settings().Version, l.inherited(max(acknowledged, meta.Index))}, err
 }
 
-// simSurvivor is the disk of the one member that is left, and what the clients know of its contents.
+// simSurvivor holds the disk of a cluster's only surviving member, and the client history that describes its contents.
 type simSurvivor struct {
 	disk        *simDisk
-	overwritten bool // the majority has replaced the end of its log
+	overwritten bool // the majority later overwrote the tail of this log
 	inherited   []history.Operation
 }
 
-// unconfirmed is the number of entries that the member does not know to be committed.
+// unconfirmed returns the number of log entries that the member does not know to be committed.
 func (s simSurvivor) unconfirmed() int { return max(0, int(s.disk.last())-int(s.disk.mark.Index)) }
 
-// harderThan reports whether a recovery from s has more to get wrong than one from other.
+// harderThan reports whether recovering from s is a more demanding test than recovering from other.
 func (s simSurvivor) harderThan(other simSurvivor) bool {
 	if s.overwritten != other.overwritten {
 		return s.overwritten
@@ -62,23 +62,22 @@ func (s simSurvivor) harderThan(other simSurvivor) bool {
 	return s.unconfirmed() > other.unconfirmed()
 }
 
-// simRestores restores and recovers a simulated cluster with the real code, in temporary
-// directories. Each result runs as a single node next to the original cluster, so all that the
-// original did after the backup is the history that a restore loses.
+// simRestores restores and recovers a simulated cluster with the production code, in temporary directories. Each new
+// cluster runs as a single node. Everything that the original cluster did after the backup is lost to it.
 type simRestores struct {
 	origin  *simLoad
-	handles []simHandle // of all clusters so far
-	started int         // new clusters
+	handles []simHandle // receipt handles issued by all clusters so far
+	started int         // number of new clusters started
 
 	consumers simConsumerPlan
-	ledger    func(index uint64) *simLedger // of the origin's consumers
+	ledger    func(index uint64) *simLedger // returns the original cluster's ledger as of index
 }
 
 func newSimRestores(origin *simLoad) *simRestores {
 	return &simRestores{origin: origin, handles: origin.handles.all()}
 }
 
-// simRestoredFor is how long clients use a new cluster.
+// simRestoredFor is how long clients run against a restored or recovered cluster.
 const simRestoredFor = 3 * time.Second
 
 func (r *simRestores) restore(ctx context.Context, b simBackup) error {
@@ -122,7 +121,7 @@ func (r *simRestores) runNewCluster(
 		}
 	}()
 	offset := r.origin.recorder.Now()
-	temporary, err := os.MkdirTemp("", "holdfast-sim") // a seed exits without running the test's cleanup
+	temporary, err := os.MkdirTemp("", "holdfast-sim") // not t.TempDir: the process exits without running cleanups
 	if err != nil {
 		return err
 	}
@@ -157,9 +156,10 @@ func (r *simRestores) runNewCluster(
 type simSingleNode struct {
 	load      *simLoad
 	name, dir string
-	node      atomic.Pointer[Node] // nil while it is down
+	node      atomic.Pointer[Node] // nil while the node is down
 
-	// Without these it runs no poller. No ledger describes a recovery, which may apply uncommitted entries.
+	// If consumers and ledger are nil, the node runs no Lambda poller. That is the case after a recovery, which may
+	// apply uncommitted entries that no ledger describes.
 	consumers *simConsumers
 	ledger    *simLedger
 }
@@ -175,7 +175,7 @@ func (s *simSingleNode) start(ctx context.Context) error {
 	config := bubbleConfig()
 	config.NodeName, config.InMemory, config.DataDir, config.DiskReserve = s.name, nil, s.dir, 1
 	config.callEndpoint = func(ctx context.Context, r delivery.Request) delivery.Result {
-		if s.node.Load() == nil { // after a crash, it may deliver what the copy of its directory lacks
+		if s.node.Load() == nil { // a crashed node could deliver messages that its successor does not have
 			return delivery.Result{Class: delivery.Retryable, Cause: delivery.TimedOut}
 		}
 		return s.load.callEndpoint(ctx, r)
@@ -195,10 +195,10 @@ func (s *simSingleNode) close() error {
 	return nil
 }
 
-// crashAndRestart continues on a copy of the directory, which has nothing that a shutdown writes.
+// crashAndRestart simulates a crash by restarting on a copy of the data directory taken before the node shuts down.
 func (s *simSingleNode) crashAndRestart(ctx context.Context) error {
 	defer s.load.recorder.StartFault("kill", []string{s.name}, "crash and restart")()
-	synctest.Wait() // no write is in progress, and time stands still until the copy is complete
+	synctest.Wait() // lets writes finish; virtual time then stands still during the copy
 	from := s.dir
 	s.dir += "+"
 	if err := errors.Join(os.CopyFS(s.dir, os.DirFS(from)), s.close()); err != nil {
@@ -207,10 +207,12 @@ func (s *simSingleNode) crashAndRestart(ctx context.Context) error {
 	return s.start(ctx)
 }
 
-// inherited returns what the history says about the queues of a new cluster that has its log up
-// to index, and perhaps further. The outcome of every later operation becomes unknown. So does the
-// send of a message that one of them received, since its handle may have deleted it, and every
-// failure, since an earlier try of the request may succeed in an entry that was never committed.
+// inherited returns the history as it applies to a new cluster that has the log up to index, and perhaps further. These
+// operations get an unknown outcome:
+//
+//   - Every operation after index.
+//   - The send of a message that was received after index, because the receiver may have deleted it.
+//   - Every failure, because an earlier attempt may succeed in an entry that was never committed.
 func (l *simLoad) inherited(index uint64) []history.Operation {
 	operations := l.recorder.Operations()
 	receivedLater := map[string]bool{}
@@ -230,11 +232,11 @@ func (l *simLoad) inherited(index uint64) []history.Operation {
 	return operations
 }
 
-// simInheritedProperties hold across a restore. The others depend on the operations that it lost.
+// simInheritedProperties lists the properties that hold across a restore. The others depend on lost operations.
 var simInheritedProperties = []string{"P1-loss", "P2-phantom", "P3-copies", "P5-handle", "P11-delete", "rejection"}
 
-// checkInherited uses the newest receipt handles of the inherited history, and drains the queues.
-// It checks both as the continuation of that history, in which l began at offset.
+// checkInherited uses the newest receipt handles of the inherited history, then drains the queues. It checks these
+// operations as a continuation of that history, shifted in time by offset.
 func (l *simLoad) checkInherited(inherited []history.Operation, offset time.Duration) error {
 	var handles []string
 	for _, o := range inherited {
@@ -260,9 +262,8 @@ func (l *simLoad) checkInherited(inherited []history.Operation, offset time.Dura
 	return simVerdict(report)
 }
 
-// checkNewMessages runs the workloads on the drained cluster, with clients that still have the
-// handles of all other clusters. A handle that deletes a new message shows as a lost message. The
-// node crashes once meanwhile.
+// checkNewMessages runs the workloads on the drained cluster and crashes its node once. The clients still have receipt
+// handles from all other clusters; if such a handle deletes a new message, the checkers report a loss.
 func (r *simRestores) checkNewMessages(ctx context.Context, single *simSingleNode) error {
 	l := single.load
 	first := len(l.recorder.Operations())

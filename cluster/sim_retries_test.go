@@ -12,10 +12,10 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simToken is a way to make the retries of a send idempotent. Nobody consumes its queue.
+// simToken is one mechanism for making the retries of a send idempotent. Each has its own queue, with no consumers.
 type simToken struct {
 	queue string
-	since uint32 // the state version
+	since uint32 // first state version that supports the mechanism
 	wrap  func(batch sqs.SendMessageBatch, token [16]byte, retry bool) raftfsm.Command
 }
 
@@ -35,17 +35,17 @@ var simTokens = []simToken{
 const (
 	simAttemptsQueue = "attempts.fifo"
 
-	// simTokenWindow is the shortest time for which a token is remembered, that of a confirmation.
+	// simTokenWindow is the shortest time for which any kind of token is remembered (that of raftfsm.Confirmed).
 	simTokenWindow = time.Minute
 )
 
-// simRetries are clients that retry with idempotency tokens, as SDKs do: after a failure, and after a
-// success whose response might as well have been lost.
+// simRetries drives clients that retry with idempotency tokens, as SDKs do. They retry after a failure, and also after
+// a success, as if its response had been lost.
 type simRetries struct {
 	w    *simWorld
 	load *simLoad
 
-	acknowledged map[string][]sqs.MessageID // by body; guarded by simWorld.mu
+	acknowledged map[string][]sqs.MessageID // acknowledged message IDs by body; guarded by simWorld.mu
 }
 
 func (s *simRetries) setUp() error {
@@ -59,7 +59,7 @@ func (s *simRetries) setUp() error {
 	return s.load.newClient().runAll(commands...)
 }
 
-// run runs the clients until ctx is done, and waits for their last requests.
+// run runs the clients until ctx is done, then waits for their outstanding requests.
 func (s *simRetries) run(ctx context.Context) {
 	roles := []simRole{s.receive}
 	for _, t := range simTokens {
@@ -87,7 +87,7 @@ func (s *simRetries) send(c *simClient, t simToken) {
 	token := c.newMessageID()
 	body := simUUID(token)
 	c.attempts(func(retry bool) bool {
-		id := c.newMessageID() // a node generates one for each attempt
+		id := c.newMessageID() // as in the real API, each attempt gets a new message ID
 		batch := sqs.SendMessageBatch{Queue: simQueueKey(t.queue), Entries: []sqs.SendEntry{{MessageID: id, Size: len(body), Delay: sqs.QueueDefault}}}
 		content := sqs.AppendContent(nil, &sqs.Content{MessageID: id, Body: []byte(body)})
 		var result sqs.SendMessageBatchResult
@@ -106,7 +106,7 @@ func (s *simRetries) send(c *simClient, t simToken) {
 	})
 }
 
-// receive repeats a ReceiveRequestAttemptId. Once it has got messages, it must get the same again.
+// receive retries a receive with one ReceiveRequestAttemptId. Once it returns messages, retries must return the same.
 func (s *simRetries) receive(c *simClient) {
 	c.send(simAttemptsQueue, simDraft{group: fmt.Sprint(c.process), dedupID: fmt.Sprint(c.process), delay: sqs.QueueDefault})
 	o := history.Operation{Kind: history.Receive, Queue: simAttemptsQueue, Max: 2, Visibility: time.Hour, Attempt: fmt.Sprint(c.process)}
@@ -129,7 +129,7 @@ func (s *simRetries) receive(c *simClient) {
 	})
 }
 
-// check reads the queues. Each token is stored once within its window, under the acknowledged ID.
+// check verifies that each token's message is stored once per deduplication window, under the acknowledged ID.
 func (s *simRetries) check() {
 	type stored struct {
 		id     sqs.MessageID

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simRole is one visit of a client.
+// simRole is the behavior of one short-lived client, such as a send, or a receive followed by deletes.
 type simRole func(*simClient)
 
 // simRoleSets are the workloads from which a seed picks.
@@ -30,7 +30,7 @@ func (c *simClient) seconds(least, most int) time.Duration {
 	return time.Duration(least+c.random.IntN(most-least+1)) * time.Second
 }
 
-// newDrafts returns the entries of one request.
+// newDrafts returns a random number of message drafts for one batch request.
 func (c *simClient) newDrafts() []simDraft {
 	return slices.Repeat([]simDraft{{delay: sqs.QueueDefault}}, 1+c.random.IntN(c.load.batchSize))
 }
@@ -45,7 +45,8 @@ func simProducer(queue string) simRole {
 	}
 }
 
-// simFIFOProducer repeats the deduplication IDs after every failure, and after some successes.
+// simFIFOProducer returns a role that sends to a FIFO queue or topic. It resends with the same deduplication IDs after
+// a failure, and after some successes.
 func simFIFOProducer(send func(*simClient, string, ...simDraft) bool, queueOrTopic string) simRole {
 	return func(c *simClient) {
 		drafts := c.newDrafts()
@@ -58,8 +59,8 @@ func simFIFOProducer(send func(*simClient, string, ...simDraft) bool, queueOrTop
 	}
 }
 
-// simConsumer deletes so many of ten messages. It changes the visibility timeout of the others, or
-// abandons them.
+// simConsumer returns a role that receives messages and deletes each with a probability of deletes/10. It abandons the
+// other messages or changes their visibility timeout.
 func simConsumer(queue string, deletes int) simRole {
 	return func(c *simClient) {
 		o := history.Operation{Kind: history.Receive, Queue: queue, Max: 1 + c.random.IntN(5), Visibility: c.seconds(1, 6), Wait: c.seconds(0, 3)}
@@ -96,7 +97,7 @@ func simPublisher(topic string) simRole {
 
 func simCollector(topic string) simRole {
 	return func(c *simClient) {
-		if sns.IsFIFO(topic) { // the check of its order needs one collector at a time
+		if sns.IsFIFO(topic) { // the FIFO order check needs a single consumer at a time
 			if c.load.collecting.Swap(true) {
 				return
 			}
@@ -110,7 +111,7 @@ func simCollector(topic string) simRole {
 	}
 }
 
-// collect is a receive from the subscriber's queue.
+// collect returns the history operation for a receive from the subscriber's queue.
 func (s simSubscriber) collect() history.Operation {
 	return history.Operation{Kind: history.Collect, Topic: s.topic, Subscription: s.name, Queue: s.name}
 }
@@ -125,7 +126,7 @@ func (c *simClient) consumeAll(o history.Operation) {
 	c.delete(o.Queue, handles...)
 }
 
-// useOldHandle is the role of a consumer that comes back late.
+// useOldHandle acts as a late consumer: it deletes a message or changes its visibility with a random old handle.
 func (c *simClient) useOldHandle() {
 	handles := c.load.handles.all()
 	if len(handles) == 0 {

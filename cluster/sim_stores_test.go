@@ -15,16 +15,16 @@ import (
 	"holdfast.internal/wal"
 )
 
-// simStorage is a process's view of its disk. The stores on it behave as those of package wal do,
-// and show each write to the Raft invariants.
+// simStorage is a process's view of its disk. The stores built on it behave like those of package wal, and check Raft's
+// invariants on each write.
 type simStorage struct {
 	p    *simProcess
 	disk *simDisk // after a crash, a private copy
 
-	logWriter, stableWriter chan struct{} // capacity 1: held from a write to the end of its sync
-	unsyncedVisible         bool          // StartStore has written the unsynced entries
-	failed                  error         // of the log; guarded by logWriter
-	voteTerm                uint64        // written together with the candidate that follows it
+	logWriter, stableWriter chan struct{} // semaphores, held from a write until its sync completes
+	unsyncedVisible         bool          // the unsynced entries came from StartStore, so reads can see them
+	failed                  error         // first error of a log sync; guarded by logWriter
+	voteTerm                uint64        // buffered until Raft sets the candidate, so that both are stored together
 }
 
 func newSimStorage(p *simProcess) *simStorage {
@@ -36,7 +36,7 @@ func (s *simStorage) read(f func(*simDisk)) {
 	s.p.w.locked(func() { f(s.disk) })
 }
 
-// update changes the disk. Unless the process has crashed, check sees the disk first.
+// update applies change to the disk. Unless the process has crashed, it first runs check on the unchanged disk.
 func (s *simStorage) update(check func(*simRaft), change func(*simDisk)) {
 	w := s.p.w
 	w.mu.Lock()
@@ -50,7 +50,7 @@ func (s *simStorage) update(check func(*simRaft), change func(*simDisk)) {
 	change(s.disk)
 }
 
-// simLog is wal.Log.
+// simLog simulates wal.Log.
 type simLog struct{ *simStorage }
 
 func (simLog) IsMonotonic() bool { return true }
@@ -110,7 +110,7 @@ func (l simLog) StartStore(entries []*raft.Log, synced func(error)) error {
 	return nil
 }
 
-// write holds logWriter for the sync that must follow, unless it fails.
+// write appends entries without syncing them. On success it returns with logWriter held, and sync must follow.
 func (l simLog) write(entries []*raft.Log, visible bool) error {
 	l.p.pause()
 	var resume <-chan struct{}
@@ -125,7 +125,7 @@ func (l simLog) write(entries []*raft.Log, visible bool) error {
 		return err
 	}
 	l.update(func(r *simRaft) { r.checkAppend(l.p, entries) }, func(d *simDisk) {
-		if entries[0].Index != d.last()+1 { // a gap drops all that is before it
+		if entries[0].Index != d.last()+1 { // a gap in the indexes discards all earlier entries
 			d.log, d.first = nil, 0
 		}
 		l.unsyncedVisible, d.unsynced = visible, nil
@@ -136,8 +136,8 @@ func (l simLog) write(entries []*raft.Log, visible bool) error {
 	return nil
 }
 
-// sync makes a change durable, and releases logWriter. A failure ends the process, as the watchdog
-// does when wal.Log reports one; but raft sees the error first.
+// sync makes a change durable and releases logWriter. A failure is returned to Raft and then terminates the process, as
+// the watchdog does when wal.Log fails.
 func (l simLog) sync(change func(*simDisk)) error {
 	defer func() { <-l.logWriter }()
 	if l.failed == nil {
@@ -170,10 +170,10 @@ func (l simLog) DeleteRange(from, to uint64) error {
 	})
 }
 
-// simStable is wal.Stable.
+// simStable simulates wal.Stable.
 type simStable struct{ *simStorage }
 
-var errSimNotFound = errors.New("not found") // raft compares the text
+var errSimNotFound = errors.New("not found") // Raft matches this exact error text
 
 func (s simStable) GetUint64(key []byte) (value uint64, _ error) {
 	s.read(func(d *simDisk) {
@@ -216,7 +216,7 @@ func (s simStable) write(check func(*simRaft), change func(*simDisk)) error {
 	return nil
 }
 
-// simSnapshots is wal.Snapshots: only the newest complete snapshot is kept.
+// simSnapshots simulates wal.Snapshots. It keeps only the newest complete snapshot.
 type simSnapshots struct{ *simStorage }
 
 func (s simSnapshots) List() (list []*raft.SnapshotMeta, _ error) {
@@ -253,7 +253,7 @@ type simSink struct {
 	meta raft.SnapshotMeta
 	data []byte
 	done bool
-	err  error // of the first Close
+	err  error // result of the first Close
 }
 
 func (s *simSink) ID() string { return s.meta.ID }

@@ -36,7 +36,7 @@ var (
 )
 
 const (
-	// simSeedVariable has a process of the test binary run one seed, and print its trace.
+	// simSeedVariable is the environment variable that makes the test binary run one seed and print its trace.
 	simSeedVariable = "HOLDFAST_SIM_SEED"
 
 	// simHangLimit is the real time after which a seed counts as hung. A seed takes about a second.
@@ -114,9 +114,9 @@ func runSeed(ctx context.Context, seed uint64) (run simRun) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.v", fmt.Sprint("-sim.debug=", *simDebug))
 	cmd.Env = append(os.Environ(), fmt.Sprint(simSeedVariable, "=", seed), "GOMAXPROCS=1", "GODEBUG=randseednop=0,asyncpreemptoff=1")
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) } // prints all stacks
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) } // SIGQUIT dumps all goroutine stacks
 	cmd.WaitDelay = 10 * time.Second
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // an interrupt from the terminal is not a failure of the seed
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // keep Ctrl-C from reaching the child and failing the seed
 	var err error
 	run.trace, err = cmd.CombinedOutput()
 	_, result, _ := bytes.Cut(run.trace, []byte("\n"+simResultPrefix))
@@ -129,11 +129,11 @@ func runSeed(ctx context.Context, seed uint64) (run simRun) {
 	return run
 }
 
-// simSummary adds up the runs, and reports failures and progress.
+// simSummary aggregates the results of all runs, and reports failures and progress.
 type simSummary struct {
 	t     *testing.T
 	began time.Time
-	total int // seeds
+	total int // number of seeds to run
 
 	mu                  sync.Mutex
 	reported            time.Duration // when progress was last shown
@@ -177,7 +177,7 @@ func (s *simSummary) add(seed uint64, runs []simRun) {
 
 func (s *simSummary) fail(seed uint64, failures []simRun, runs int) {
 	s.failed++
-	// A replay must not overwrite the trace, since it may fail in another way.
+	// The file name has a timestamp, so that a rerun, which may fail differently, does not overwrite this trace.
 	path, err := filepath.Abs(filepath.Join(*simTraces, fmt.Sprintf("seed-%d-%s.log", seed, time.Now().Format("20060102-150405"))))
 	if err = errors.Join(err, os.MkdirAll(*simTraces, 0o755), os.WriteFile(path, failures[0].trace, 0o644)); err != nil {
 		s.t.Errorf("keep the trace: %v", err)

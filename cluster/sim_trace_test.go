@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// simResult is the last line that the process of a seed prints, after simResultPrefix.
+// simResult is a seed's result. The seed's process prints it as its last line, in JSON after simResultPrefix.
 type simResult struct {
 	Violation string // empty if the seed passed
 	Virtual   time.Duration
@@ -19,7 +19,7 @@ type simResult struct {
 
 const simResultPrefix = "result: "
 
-// simStats has its own lock, so that its methods may be called with or without simWorld.mu.
+// simStats holds a run's coverage statistics. It has its own lock, so it can be used with or without simWorld.mu.
 type simStats struct {
 	mu      sync.Mutex
 	reached map[string]int
@@ -28,7 +28,7 @@ type simStats struct {
 
 func newSimStats() *simStats { return &simStats{reached: map[string]int{}, maxima: map[string]int64{}} }
 
-// reach counts a state for the summary.
+// reach counts that the run has reached the named state, for the coverage summary.
 func (w *simWorld) reach(state string) {
 	w.stats.mu.Lock()
 	defer w.stats.mu.Unlock()
@@ -50,8 +50,8 @@ func (w *simWorld) tracef(format string, args ...any) {
 // failf reports a violation. It may be called from any goroutine, and does not return.
 func (w *simWorld) failf(format string, args ...any) { w.exit(fmt.Sprintf(format, args...)) }
 
-// exit prints the result and ends the process. A bubble cannot end in the ordinary way here: a node
-// whose disk has failed blocks its goroutines forever.
+// exit prints the result and exits the process. The synctest bubble cannot end normally, because the goroutines of a
+// node whose disk has failed block forever.
 func (w *simWorld) exit(violation string) {
 	w.stats.mu.Lock()
 	result, _ := json.Marshal(simResult{violation, w.now(), w.stats.reached, w.stats.maxima})
@@ -59,7 +59,7 @@ func (w *simWorld) exit(violation string) {
 	os.Exit(0)
 }
 
-// logger writes the log of a process to the trace, until the process crashes.
+// logger returns a logger that writes to the trace until the process crashes.
 func (p *simProcess) logger() *slog.Logger {
 	options := &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey || a.Key == "pid" {

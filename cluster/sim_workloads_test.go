@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// simClients connects the clients to the world. Faults only capture backups and disks: they are
-// restored after the last fault, because file I/O would make the schedule unrepeatable.
+// simClients ties all client workloads to the simWorld. Backups and disk copies are captured during the faults, but
+// restored only after the last fault, because file I/O would make the schedule unrepeatable.
 type simClients struct {
 	*simLoad
 	w         *simWorld
@@ -25,10 +25,10 @@ type simClients struct {
 	probes    *simProbes
 	retries   *simRetries
 
-	// guarded by simWorld.mu
+	// The following fields are guarded by simWorld.mu.
 	setUpIndex uint64 // the log index from which all queues and topics exist; 0 until then
 	backups    []simBackup
-	survivor   *simSurvivor // the hardest to recover from so far
+	survivor   *simSurvivor // the disk copy that is hardest to recover from so far
 }
 
 func init() {
@@ -57,8 +57,8 @@ func newSimClients(w *simWorld) *simClients {
 	}
 }
 
-// start starts the clients on a cluster that has just formed. They run until ctx is done. The
-// returned function is called after that, when all faults have ended; it checks the results.
+// start starts the clients on a newly bootstrapped cluster, and they run until ctx is done. The returned function
+// checks the results; call it after ctx is done and all faults have ended.
 func (c *simClients) start(ctx context.Context) (check func()) {
 	index, err := c.setUp()
 	if err = errors.Join(err, c.consumers.setUp(), c.alarms.setUp(), c.events.setUp(), c.probes.setUp(), c.retries.setUp()); err != nil {
@@ -122,7 +122,7 @@ func (c *simClients) checkConsumers() {
 	}
 }
 
-// ledger describes the queues of the consumers as of a log index.
+// ledger returns the model of the consumers' queues as of a log index.
 func (c *simClients) ledger(index uint64, reach func(string)) (l *simLedger) {
 	c.w.locked(func() {
 		c.w.raft.checkDigests()
@@ -135,7 +135,7 @@ func simReceivedLargeBody(o history.Operation) bool {
 	return slices.ContainsFunc(o.Messages, func(m history.Delivery) bool { return len(m.Body) > smallContents })
 }
 
-// checkRestores uses a sample of what the faults have captured, to keep a seed cheap.
+// checkRestores restores a sample of the captured backups and disks. Restoring all of them would be too slow.
 func (c *simClients) checkRestores() {
 	ctx, r, restores := c.w.t.Context(), c.w.random("restores"), newSimRestores(c.simLoad)
 	restores.consumers, restores.ledger = c.consumers.simConsumerPlan, func(index uint64) *simLedger { return c.ledger(index, func(string) {}) }
@@ -183,9 +183,9 @@ func injectSurvivor(_ context.Context, _ *rand.Rand, m *simMember) {
 	m.w.locked(func() { m.w.clients.copyDisk(m, false) })
 }
 
-// copyDisk copies the member's disk as it would be if the process were killed now. It is also called
-// before a leader overwrites entries: only those can give an identifier to another message than the
-// majority did, and a copy at a random time almost never has any. It requires mu.
+// copyDisk copies the member's disk as it would be if the process were killed now. It also runs just before a leader
+// overwrites entries, because only such entries can assign an identifier differently from the majority, and a copy at a
+// random time almost never has any. The caller must hold simWorld.mu.
 func (c *simClients) copyDisk(m *simMember, overwritten bool) {
 	disk := *m.disk
 	disk.log = slices.Concat(disk.log, disk.unsynced)

@@ -13,8 +13,8 @@ import (
 
 // simWorld is one run of the simulation: a cluster, its network and disks, and its clients.
 //
-// A goroutine that waits for a mutex keeps the time of a bubble from advancing. So nothing may
-// sleep while it holds mu, or a mutex of the node.
+// Virtual time cannot advance while a goroutine waits for a mutex, so no code may sleep while it holds mu or one of a
+// node's mutexes.
 type simWorld struct {
 	t       *testing.T
 	seed    uint64
@@ -25,14 +25,14 @@ type simWorld struct {
 	clients *simClients
 
 	mu           sync.Mutex // guards the following, and all members, processes, disks and connections
-	dice         *rand.Rand // for decisions that no single goroutine owns
+	dice         *rand.Rand // randomness for decisions that belong to no single goroutine
 	members      []*simMember
 	raft         *simRaft
 	storm        *simStorm // nil while no faults are injected
 	changing     bool      // a membership change is in progress
-	majorityOnly bool      // the liveness of a majority is being checked
+	majorityOnly bool      // only a majority is running, for a liveness check
 	intervals    []simInterval
-	visits       map[simCallStack]int // of simProcess.pause
+	visits       map[simCallStack]int // number of simProcess.pause calls from each call stack
 }
 
 func newSimWorld(t *testing.T, seed uint64) *simWorld {
@@ -67,10 +67,10 @@ func (w *simWorld) run() {
 	w.checkReplay()
 }
 
-// now is the virtual time since the start.
+// now returns the virtual time since the start of the run.
 func (w *simWorld) now() time.Duration { return time.Since(w.began) }
 
-// random returns a generator that depends only on the seed and the name. It is for one goroutine.
+// random returns a generator that depends only on the seed and name. It is not safe for concurrent use.
 func (w *simWorld) random(name string) *rand.Rand {
 	h := fnv.New64a()
 	h.Write([]byte(name))
@@ -119,14 +119,14 @@ func (w *simWorld) pick(r *rand.Rand) *simProcess {
 	return oneOf(r, list...)
 }
 
-// hadClockSkew reports whether a wall clock has been wrong so far.
+// hadClockSkew reports whether a clock skew fault has been injected in this run.
 func (w *simWorld) hadClockSkew() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return slices.ContainsFunc(w.intervals, func(i simInterval) bool { return i.fault == "clock skew" })
 }
 
-// await fails the run unless pending returns nil within limit.
+// await polls pending until it returns nil, and fails the run if that takes longer than limit.
 func (w *simWorld) await(what string, limit time.Duration, pending func() error) {
 	for end := w.now() + limit; ; time.Sleep(100 * time.Millisecond) {
 		err := pending()
