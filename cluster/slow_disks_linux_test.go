@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// blockThread waits as an fsync does. Go's timers may be late by a millisecond.
+// blockThread blocks the OS thread for d, as an fsync does. Go's timers are not used because they can fire a
+// millisecond late.
 func blockThread(d time.Duration) {
 	left := syscall.NsecToTimespec(int64(d))
 	for errors.Is(syscall.Nanosleep(&left, &left), syscall.EINTR) {
@@ -17,14 +18,14 @@ func blockThread(d time.Duration) {
 	}
 }
 
-// BenchmarkSlowDisks is TestSendWaitsForOneSlowDisk in real time, over loopback. Run it with
-// -cpu 6: the nodes share one runtime, in which a thread that blocks keeps its processor a while.
+// BenchmarkSlowDisks runs the scenario of TestSendWaitsForOneSlowDisk in real time, over loopback. Run it with -cpu 6:
+// the nodes share one Go runtime, in which a blocked thread holds on to its processor for a while.
 func BenchmarkSlowDisks(b *testing.B) {
 	for _, overlap := range []bool{false, true} {
 		b.Run(fmt.Sprint("overlap=", overlap), func(b *testing.B) {
 			leader, _ := startOnLoopback(b, func() Config { return Config{InMemory: onSlowDisk(overlap, blockThread), Memory: 1 << 40} })
 			createQueue(b, leader)
-			if c := leader.group.groupCommitter; !overlap { // the baseline gathers no callers either
+			if c := leader.group.groupCommitter; !overlap { // the baseline also runs without a commit delay
 				c.mu.Lock()
 				c.commitDelay.skip = math.MaxInt
 				c.mu.Unlock()

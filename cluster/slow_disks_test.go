@@ -14,8 +14,8 @@ import (
 
 const slowSync = time.Millisecond
 
-// onSlowDisk is a node's memory with a log whose syncs take slowSync. Without overlap the log hides
-// its StartStore, so that a leader syncs before it replicates.
+// onSlowDisk returns an in-memory store whose log syncs take slowSync. If overlap is false, the log hides its
+// StartStore method, so that a leader syncs before it replicates.
 func onSlowDisk(overlap bool, sleep func(time.Duration)) *store.InMemory {
 	m, disk := store.NewInMemory(), newModelDisk()
 	m.Log, disk.delay = disk, func() { sleep(slowSync) }
@@ -25,7 +25,7 @@ func onSlowDisk(overlap bool, sleep func(time.Duration)) *store.InMemory {
 	return m
 }
 
-// timeSends has publishers send messages of 1 KiB, each waiting for its answers.
+// timeSends measures concurrent publishers that send 1 KiB messages, each waiting for a response before its next send.
 func timeSends(t testing.TB, n *Node, publishers, each int) (median time.Duration, perSecond float64) {
 	command, content := sendMessage(string(make([]byte, 1024)), 0)
 	took, began := make([]time.Duration, publishers*each), time.Now()
@@ -47,8 +47,8 @@ func timeSends(t testing.TB, n *Node, publishers, each int) (median time.Duratio
 	return took[len(took)/2], perSecond
 }
 
-// Only the disks take virtual time. How several publishers share entries is up to the scheduler,
-// so they are left to BenchmarkSlowDisks.
+// Only the disks consume virtual time. The test uses one publisher, because the scheduler decides how several
+// publishers share log entries; BenchmarkSlowDisks covers that case.
 func TestSendWaitsForOneSlowDisk(t *testing.T) {
 	for overlap, want := range map[bool]time.Duration{true: slowSync, false: 2 * slowSync} {
 		synctest.Test(t, func(t *testing.T) {

@@ -9,23 +9,23 @@ import (
 )
 
 func TestSnapshotTriggers(t *testing.T) {
-	// The last snapshot ended a minute ago, took two seconds, and stands at entry
-	// 100, 1,000 bytes and 2 million messages.
+	// The last snapshot took two seconds, and was taken at log index 100, with 1,000 bytes written and 2 million
+	// messages.
 	last := snapshotMark{applied: 100, written: 1_000, messages: 2 << 20, at: time.Hour, duration: 2 * time.Second}
 	for _, test := range []struct {
 		name    string
 		applied uint64
 		written uint64
 		pending int64
-		bodies  int64  // that make one due; 0: as many as with much memory
-		gone    uint64 // messages
+		bodies  int64  // unsaved body bytes that trigger a snapshot; 0 means snapshotBodyBytes
+		gone    uint64 // messages removed since the last snapshot
 		after   time.Duration
 		entries uint64
-		peak    uint64 // of live messages
-		disk    uint64 // bytes of bodies
-		free    int64  // of a disk below its reserve; 0: there is enough
-		full    bool   // of memory
-		seen    uint64 // live bodies at the look before
+		peak    uint64 // highest number of live messages
+		disk    uint64 // bytes of message bodies on disk
+		free    int64  // free bytes on a disk that is below its reserve; 0 means enough space
+		full    bool   // whether memory is full
+		seen    uint64 // number of live messages at the previous check
 		want    bool
 	}{
 		{name: "little was written", applied: 200, written: 1_000 + 10<<20, after: time.Minute},

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// expectAllReady checks for so long that every node that runs stays ready.
+// expectAllReady checks that every running node stays ready for the duration d.
 func (c *nodes) expectAllReady(d time.Duration) {
 	c.t.Helper()
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
@@ -123,7 +123,7 @@ func TestBackpressureLeavesNodesReady(t *testing.T) {
 	})
 }
 
-// Of four voters one is dead, and one stores no entries. Without the dead one there is a majority.
+// Of four voters, one is dead and one stores no entries. Removing the dead voter lets the other two form a majority.
 func TestRemovalEndsAStall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startOnModelDisks(t, 4)

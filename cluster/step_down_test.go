@@ -32,7 +32,7 @@ func (c *nodes) slowApply(i int, d time.Duration) {
 	c.list[i].group.guarded.awaitDurable = func(uint64) error { sleep(); return nil }
 }
 
-// exitCode lets node i exit, and returns where its code appears.
+// exitCode intercepts a fatal exit of node i, and returns the variable that receives the exit code.
 func (c *nodes) exitCode(i int) *atomic.Int64 {
 	synctest.Wait()
 	var code atomic.Int64
@@ -40,7 +40,7 @@ func (c *nodes) exitCode(i int) *atomic.Int64 {
 	return &code
 }
 
-// expectSend retries a send through node i until it succeeds, which it must within limit.
+// expectSend retries a send through node i until it succeeds. The test fails if that takes longer than limit.
 func (c *nodes) expectSend(i int, limit time.Duration) {
 	c.t.Helper()
 	began := time.Now()
@@ -117,7 +117,7 @@ func TestHungFollowerIsUnreadyAndExitsOnce(t *testing.T) {
 		resume()
 		c.kill(hung)
 
-		c.isolate(hung) // so that it applies nothing before the hook is in place
+		c.isolate(hung) // keeps the node from applying entries before the hook is in place
 		c.start(hung)
 		c.slowApply(hung, machineStallLimit+10*time.Second)
 		c.heal()
@@ -155,7 +155,7 @@ func (s slowSnapshotList) List() ([]*raft.SnapshotMeta, error) {
 	return s.SnapshotStore.List()
 }
 
-// slowRestore has follower i begin to restore the leader's snapshot, which takes d.
+// slowRestore makes follower i start restoring the leader's snapshot. The restore takes d.
 func (c *nodes) slowRestore(i int, d time.Duration) {
 	c.t.Helper()
 	synctest.Wait()
@@ -387,7 +387,7 @@ func TestOnlyVoterOutlastsAHungApply(t *testing.T) {
 	})
 }
 
-// It runs in real time, because virtual time stands still while a goroutine waits for a mutex.
+// This test runs in real time, because virtual time does not advance while a goroutine waits for a mutex.
 func TestLeaderWhoseStateIsLockedStepsDown(t *testing.T) {
 	t.Parallel()
 	c := startNodes(t, 3)

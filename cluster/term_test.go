@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/cluster/store"
 )
 
-// watchedStable serializes writes as wal.Stable does, and shows a test each term before it is stored.
+// watchedStable serializes writes as wal.Stable does, and calls onTerm before it stores a term.
 type watchedStable struct {
 	raft.StableStore
 	writing chan struct{}
@@ -28,7 +28,7 @@ func (s *watchedStable) SetUint64(key []byte, value uint64) error {
 	return s.StableStore.SetUint64(key, value)
 }
 
-// cutOnly replaces all cuts by these links, each a pair of nodes in one direction.
+// cutOnly heals the network and then cuts the given links. Each link is a one-way pair of node indexes.
 func (c *nodes) cutOnly(links ...[2]int) {
 	c.lan.mu.Lock()
 	defer c.lan.mu.Unlock()
@@ -75,7 +75,7 @@ func TestLateHeartbeatDoesNotLowerTheTerm(t *testing.T) {
 				t.Errorf("stored term %d after term %d", term, before)
 			case term == voteTerm && before < term:
 				c.cutOnly([2]int{first, voter}, [2]int{second, first}, [2]int{first, second})
-				time.Sleep(5 * time.Millisecond) // the fsync
+				time.Sleep(5 * time.Millisecond) // simulates the fsync
 			}
 		}
 		stable[first].onTerm.Store(&isolateSecond)

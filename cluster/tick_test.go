@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// movable makes a dead-letter queue of n messages.
+// movable creates a dead-letter queue holding the given number of messages, and a destination queue for a move task.
 func movable(t *testing.T, n *Node, messages int) (source, destination sqs.QueueKey) {
 	t.Helper()
 	source = sqs.QueueKey{Account: queue.Account, Name: "dlq"}
@@ -36,7 +36,7 @@ func movable(t *testing.T, n *Node, messages int) (source, destination sqs.Queue
 	return source, queue
 }
 
-// arrivals receives all messages and returns when they were sent.
+// arrivals receives all messages and returns their send timestamps.
 func arrivals(t *testing.T, n *Node) (times []sqs.Time) {
 	t.Helper()
 	for {
@@ -55,10 +55,9 @@ func arrivals(t *testing.T, n *Node) (times []sqs.Time) {
 	}
 }
 
-// TestMoveTaskKeepsItsRate runs move tasks through a whole node, which is closed
-// and started again after a while: in no second more than a tenth above the rate,
-// in a minute as many as the rate says, within two percent. A rate below ten leaves
-// no room in which to make up for the time that the node was down.
+// TestMoveTaskKeepsItsRate runs move tasks on a real node that is restarted partway. No second may exceed the rate by
+// more than 10%, and the total for a minute must be within 2% of the rate. At rates below ten per second, the 10%
+// margin is too small to make up for the node's downtime.
 func TestMoveTaskKeepsItsRate(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
@@ -66,7 +65,7 @@ func TestMoveTaskKeepsItsRate(t *testing.T) {
 		down time.Duration
 	}{{1, 0}, {3, 0}, {30, 0}, {500, 0}, {30, time.Second}, {500, time.Second}} {
 		if test.rate == 500 && !testenv.All(t) {
-			continue // tens of thousands of messages
+			continue // slow: moves tens of thousands of messages
 		}
 		t.Run(fmt.Sprintf("%d a second, down for %v", test.rate, test.down), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { keepRate(t, test.rate, test.down) })
@@ -112,7 +111,7 @@ func keepRate(t *testing.T, rate int, down time.Duration) {
 	}
 }
 
-// TestMoveTaskStartsSoon: nothing but the pulse looks after a task.
+// The periodic tick alone drives a move task, so the task must make progress within one tick interval.
 func TestMoveTaskStartsSoon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := start(t, bubbleConfig())
@@ -126,10 +125,10 @@ func TestMoveTaskStartsSoon(t *testing.T) {
 	})
 }
 
-// busRules is more than one log entry serves.
+// busRules is a number of rules too large to be processed in one log entry.
 const busRules = 2 * sns.MaxSteps
 
-// createBusRules gives the default bus busRules rules, which each store a body of their own in queue.
+// createBusRules adds busRules rules to the default bus. Each rule stores its own copy of the body in the test queue.
 func createBusRules(t *testing.T, n *Node) {
 	t.Helper()
 	createQueue(t, n)
@@ -193,7 +192,7 @@ func TestAcceptedEventWaitsOnlyBelowHalfOfTheReserve(t *testing.T) {
 	})
 }
 
-// Unfinished fan-outs hold their events in memory, so they can be what keeps it over the limit.
+// Unfinished fan-outs hold their events in memory, so they may themselves be the reason that memory is over its limit.
 func TestAcceptedEventWaitsOnlyForSnapshotsWhileMemoryIsFull(t *testing.T) {
 	const memory, detailSize, maxPending = 32 << 20, 4 << 10, 4 << 20 // the copies take 8 MiB
 	synctest.Test(t, func(t *testing.T) {
@@ -208,7 +207,7 @@ func TestAcceptedEventWaitsOnlyForSnapshotsWhileMemoryIsFull(t *testing.T) {
 		}
 		limitHeap(math.MaxInt64)
 		createBusRules(t, n)
-		limitHeap(-1) // accepted work then waits for 1 MiB of messages or bodies
+		limitHeap(-1) // memory counts as full, so accepted work pauses at 1 MiB of messages or bodies
 
 		putAdmittedEvent(t, n, detailSize)
 		for range 2000 {

@@ -33,7 +33,7 @@ func TestSchedulesFireOnceWhenLeadersAreKilled(t *testing.T) {
 							victims <- i
 							<-ctx.Done()
 						}()
-					case 20: // the next one dies with a batch in its own log only
+					case 20: // the next leader dies with a batch that is only in its own log
 						c.isolate(i)
 						victims <- i
 					}

@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/internal/cluster/raftguard"
 )
 
-// faultyTransfers is a transport that lets a test decide on the last step of a transfer.
+// faultyTransfers is a transport that lets a test intercept the last step of a leadership transfer.
 type faultyTransfers struct {
 	raftguard.Transport
 	step func(send func() error) error
@@ -23,8 +23,8 @@ func (f faultyTransfers) TimeoutNow(id raft.ServerID, to raft.ServerAddress, q *
 	return f.step(func() error { return f.Transport.TimeoutNow(id, to, q, a) })
 }
 
-// spoilFirstTransfer has the next transfer in the cluster end with step. Raft refuses entries
-// until that returns, as it does for ever when its goroutine of the transfer is stuck.
+// spoilFirstTransfer replaces the last step of the next leadership transfer with step. Raft rejects entries until step
+// returns, which imitates a transfer goroutine that is stuck forever.
 func (c *nodes) spoilFirstTransfer(step func(send func() error) error) {
 	c.t.Helper()
 	var spoiled atomic.Bool
@@ -44,10 +44,10 @@ func (c *nodes) spoilFirstTransfer(step func(send func() error) error) {
 			c.t.Fatal(err)
 		}
 	}
-	c.sendFor(c.awaitLeader(), 2*raftIOTimeout) // until all connections are with the new rafts
+	c.sendFor(c.awaitLeader(), 2*raftIOTimeout) // gives all connections time to reach the new raft instances
 }
 
-// transfer has node from try to make node to the leader.
+// transfer tries to transfer leadership between the nodes with the given indexes.
 func (c *nodes) transfer(from, to int) error {
 	return c.list[from].group.transfer(pong{RaftID: string(c.list[to].group.id)})
 }
@@ -108,7 +108,7 @@ func TestTransferThatFailsIsRepeatedLater(t *testing.T) {
 	})
 }
 
-// The cluster has no snapshot yet, and a raft in a transfer takes none.
+// The cluster has no snapshot yet, and raft takes no snapshot during a leadership transfer.
 func TestTransferToAMemberThatVanishes(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		leader, gone := c.awaitLeader(), c.follower()

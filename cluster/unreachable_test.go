@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// TestNodeWithTheDataOfAnotherCluster: it and the others say so, and what to do. The
-// others go on without it, and take it back when it comes with its own data.
+// When a node starts with another cluster's data, both it and its peers report the problem and the remedy. The peers
+// carry on without the node, and accept it again once it restarts with its own data.
 func TestNodeWithTheDataOfAnotherCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, other := startNodes(t, 3), startNodes(t, 3)
@@ -57,12 +57,12 @@ func TestNodeWithTheDataOfAnotherCluster(t *testing.T) {
 	})
 }
 
-// TestStatusSaysWhyMembersAreDown: one that is gone, and one that was wiped.
+// The status explains two kinds of failure: a member that is unreachable, and a member whose data was wiped.
 func TestStatusSaysWhyMembersAreDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startNodes(t, 3)
 		c.stop(1)
-		_ = c.lan.listen(c.address(1)).Close() // nobody is there any more
+		_ = c.lan.listen(c.address(1)).Close() // nothing listens at this address any more
 		c.stop(2)
 		c.wipe(2)
 		c.start(2)

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// expectService has the nodes that run elect a leader, and each of them take a message.
+// expectService checks that the running nodes elect a leader and that each of them accepts a message.
 func (c *nodes) expectService() {
 	c.t.Helper()
 	c.awaitLeader()
@@ -82,8 +82,8 @@ func TestMemberThatMissedAChangeVotesForTheNewMember(t *testing.T) {
 	}
 }
 
-// The leader fails while only the member that it removes can be reached. Had that member stored
-// its removal, it would neither campaign nor vote for a shorter log.
+// The leader fails while it can reach only the member that it is removing. If that member stored its own removal, it
+// would neither campaign nor vote for a candidate with a shorter log.
 func TestLeaderFailsWhileItRemovesAMember(t *testing.T) {
 	inCluster(t, func(_ *testing.T, c *nodes) {
 		added := c.newcomer()
@@ -100,15 +100,15 @@ func TestLeaderFailsWhileItRemovesAMember(t *testing.T) {
 	})
 }
 
-// A leader fails with a promotion that only it has stored, and its successor reaches only the
-// non-voter. Had that stored the successor's entries, it would deny the vote that the first leader
-// needs, who in turn denies its vote to the remaining voter.
+// A leader fails after storing a promotion that no other node has, and its successor reaches only the non-voter. If the
+// non-voter stored the successor's entries, it would deny the first leader a vote that it needs, and the first leader
+// would in turn deny its vote to the remaining voter.
 func TestTwoLeadersFailWhileAMemberIsPromoted(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		first, added := c.awaitLeader(), c.newcomer()
 		c.start(added)
 		c.change(first, AddMember, added)
-		c.list[first].reconfiguring <- struct{}{} // no automatic promotion
+		c.list[first].reconfiguring <- struct{}{} // blocks automatic promotion
 		r, id := c.list[first].group.raft.Load(), c.list[added].group.id
 		if err := r.DemoteVoter(id, 0, 0).Error(); err != nil {
 			t.Fatal(err)

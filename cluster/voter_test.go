@@ -24,7 +24,7 @@ func TestNewMemberIsReadyBeforeItIsAVoter(t *testing.T) {
 		if !c.list[leader].members.roster().votes("n4") {
 			t.Fatal("the leader has not promoted the node")
 		}
-		c.snapshot() // from which a start has to take the configuration
+		c.snapshot() // forces the restart to read the configuration from a snapshot
 		for i := range c.list {
 			c.stop(i)
 			n := c.start(i)

@@ -16,17 +16,17 @@ import (
 	"holdfast.internal/wal"
 )
 
-// elapsedIn is the time since now.
+// elapsedIn returns a function that measures the time since elapsedIn was called.
 func elapsedIn(t *testing.T) func() time.Duration {
 	t.Helper()
 	began := time.Now()
 	return func() time.Duration { return time.Since(began) }
 }
 
-// A process that stood still while it wrote goes on: its disk does not hang.
+// A process that was suspended during a write keeps running, because the pause does not count as a disk stall.
 func TestWatchdogDoesNotCountAPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var code, pause, writing atomic.Int64 // the watchdog reads and writes them, too
+		var code, pause, writing atomic.Int64 // atomic, because the watchdog goroutine also accesses them
 		run := elapsedIn(t)
 		elapsed := func() time.Duration { return run() + time.Duration(pause.Load()) }
 		w := newWatchdog(func(c int, _ error) { code.Store(int64(c)) }, elapsed)
@@ -61,9 +61,8 @@ func TestWatchdogDoesNotCountAPause(t *testing.T) {
 	})
 }
 
-// Most writes are shorter than the time between two looks: the one that a pause
-// hits has begun since the last. A write that begins after the pause gets none of
-// it for free.
+// Most writes are shorter than the watchdog's check interval, so a write hit by a process pause has usually begun since
+// the last check. The pause is not deducted from a write that begins after it.
 func TestWatchdogDoesNotCountAPauseInANewWrite(t *testing.T) {
 	var now, writing time.Duration
 	w := newWatchdog(nil, func() time.Duration { return now })
@@ -94,7 +93,7 @@ func TestWatchdog(t *testing.T) {
 		failure error
 		busy    time.Duration
 		leads   bool
-		want    int // 0: goes on
+		want    int // exit code; 0 means the node keeps running
 	}{
 		{name: "all is well", busy: stallLimit},
 		{name: "stall", busy: stallLimit + 1, want: ExitStall},
@@ -133,7 +132,7 @@ func TestWatchdog(t *testing.T) {
 	}
 }
 
-// heldStable writes when it is let.
+// heldStable is a stable store whose writes wait for letGo.
 type heldStable struct {
 	raft.StableStore
 	letGo chan struct{}
@@ -144,8 +143,8 @@ func (s heldStable) SetUint64(key []byte, value uint64) error {
 	return s.StableStore.SetUint64(key, value)
 }
 
-// A disk that hangs with the term of an election ends the node, as one that hangs with
-// an entry: raft comes to no entry any more.
+// A disk that hangs while storing an election term makes the node exit, just as a hung log write does: raft is blocked
+// and never gets to write another entry.
 func TestTermThatIsNotWritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := bubbleConfig()

@@ -19,11 +19,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// mappedQueue is three nodes with a mapping from the queue to a function that takes 10 seconds.
+// mappedQueue is a three-node cluster with an event source mapping from the queue to a function that takes 10 seconds.
 type mappedQueue struct {
 	*nodes
 	mu    sync.Mutex
-	calls []string // body#count
+	calls []string // one "body#receiveCount" per invocation
 }
 
 func withMappedQueue(t *testing.T, test func(*mappedQueue)) {

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// slowWorker counts its terms, and is slow to stop.
+// slowWorker is a worker that counts how often it is started, and is slow to stop.
 type slowWorker struct {
 	node worker.Node
 
@@ -73,7 +73,7 @@ func TestWorkersRunOncePerTermOfLeadership(t *testing.T) {
 		workers[first].expect(t, 1, 1)
 		workers[second].expect(t, 0, 0)
 
-		// The leadership returns before the worker of the first term has stopped.
+		// The first node regains leadership before the worker from its earlier term has stopped.
 		for _, move := range [][2]int{{first, second}, {second, first}} {
 			if err := c.transfer(move[0], move[1]); err != nil {
 				t.Fatal(err)

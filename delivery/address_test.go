@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// No connection is made in this file, and no name is looked up.
+// The tests in this file open no connections and make no DNS lookups.
 
 func TestAddressRule(t *testing.T) {
 	networks := func(list string) []netip.Prefix {

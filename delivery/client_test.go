@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// timeout is what a busy machine may take over anything.
+// timeout is long enough for any operation, even on a busy machine.
 const timeout = time.Minute
 
 // local is the site of a node whose API listens on loopback.
@@ -28,7 +28,7 @@ func newClient(t *testing.T, rules Rules, site Site) *Client {
 	return c
 }
 
-// newResolvingClient returns a client, and the only name server that it asks.
+// newResolvingClient returns a client and the fake DNS server that handles all its lookups.
 func newResolvingClient(t *testing.T, rules Rules, site Site) (*Client, *nameServer) {
 	t.Helper()
 	names := startNameServer(t)
@@ -60,8 +60,8 @@ func refused(why refusal) Result {
 	return Result{Class: Permanent, Cause: AddressRefused, Detail: string(why)}
 }
 
-// expect makes an attempt; want has a part of its detail. Every password of these tests
-// contains "secret".
+// expect makes one delivery attempt and compares the result with want, matching Detail as a substring. It also checks
+// for leaked passwords, which all contain "secret" in these tests.
 func expect(t *testing.T, c *Client, r Request, want Result) {
 	t.Helper()
 	got := c.Send(t.Context(), r)
@@ -80,11 +80,11 @@ func equal[T comparable](t *testing.T, what string, got, want T) {
 	}
 }
 
-// server is an HTTP server that keeps what it is sent.
+// server is an HTTP server that records the requests it receives.
 type server struct {
 	*httptest.Server
 	address, port  string
-	opened, closed atomic.Int32 // connections
+	opened, closed atomic.Int32 // connection counts
 
 	mu       sync.Mutex
 	requests []received
@@ -95,7 +95,7 @@ type received struct {
 	body string
 }
 
-// newServer returns one that has yet to start. Without a handler it answers 200.
+// newServer returns an unstarted server. If handle is nil, the server responds with 200.
 func newServer(t *testing.T, handle http.HandlerFunc) *server {
 	s := &server{}
 	s.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -128,7 +128,7 @@ func startServer(t *testing.T, handle http.HandlerFunc) *server {
 	return s
 }
 
-// take returns the requests since the last call, of which there must be so many.
+// take returns the requests received since the previous call, and fails unless there are exactly want of them.
 func (s *server) take(t *testing.T, want int) []received {
 	t.Helper()
 	s.mu.Lock()
@@ -141,7 +141,7 @@ func (s *server) take(t *testing.T, want int) []received {
 	return requests
 }
 
-// awaitClosed waits until no connection is open; shorter than idleTimeout, which ends them anyway.
+// awaitClosed waits until all connections are closed. It fails before idleTimeout, which would close them anyway.
 func (s *server) awaitClosed(t *testing.T) {
 	t.Helper()
 	for end := time.Now().Add(idleTimeout - time.Second); s.closed.Load() < s.opened.Load(); time.Sleep(time.Millisecond) {
@@ -151,7 +151,7 @@ func (s *server) awaitClosed(t *testing.T) {
 	}
 }
 
-// listen opens a port on which nothing is said.
+// listen opens a loopback port that never responds.
 func listen(t *testing.T) net.Listener {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -190,7 +190,7 @@ func TestSameRulesKeepConnections(t *testing.T) {
 		configure(t, c, Rules{}, Site{Loopback: true, Ports: ports})
 		expect(t, c, notification(s.URL), delivered)
 	}
-	if got := s.opened.Load(); got > 10 { // net/http gives up a connection when the machine stalls
+	if got := s.opened.Load(); got > 10 { // net/http may drop a connection when the machine stalls
 		t.Errorf("got %d connections for 20 attempts", got)
 	}
 }

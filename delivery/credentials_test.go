@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Story 7, story 8.
+// Stories 7 and 8: the client answers authentication challenges with the credentials in the endpoint URL.
 func TestCredentials(t *testing.T) {
 	hash := func(text string) string { return fmt.Sprintf("%x", md5.Sum([]byte(text))) }
 	digested := hash(hash("u:r:secret@") + ":n:" + hash("POST:/hook?a=1")) // RFC 2617, 3.2.2.1
@@ -16,7 +16,7 @@ func TestCredentials(t *testing.T) {
 		name, password string
 		status         int
 		challenges     []string
-		accepted       string // a part of Authorization
+		accepted       string // substring of the Authorization header that the server accepts
 		requests       int
 		want           Result
 	}{

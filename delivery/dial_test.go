@@ -21,7 +21,7 @@ import (
 // nameServer is a DNS server on loopback.
 type nameServer struct {
 	resolver *net.Resolver
-	names    sync.Map // to addresses; none: the server fails
+	names    sync.Map // maps a name to its addresses; a name with no addresses gets a server failure
 	asked    atomic.Int32
 }
 
@@ -78,8 +78,8 @@ func (s *nameServer) respond(m *dnsmessage.Message) {
 	}
 }
 
-// closedPort holds a port of 127.0.0.1 without listening on it, so that nobody else does. Its
-// socket is connected: at one that is only bound, macOS ignores a connection attempt.
+// closedPort reserves a port of 127.0.0.1 without listening on it, so that no other process can. The socket is
+// connected, because macOS silently ignores connection attempts to a socket that is only bound.
 func closedPort(t *testing.T) netip.AddrPort {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -114,7 +114,7 @@ func TestRefusedAddressesSeeNoConnection(t *testing.T) {
 	equal(t, "connections", s.opened.Load(), 0)
 }
 
-// Story 15, story 16: all addresses of a name are tried, which may have an underscore.
+// Stories 15 and 16: the client tries every address of a host name, and the name may contain an underscore.
 func TestNameWithSeveralAddresses(t *testing.T) {
 	down := closedPort(t).String()
 	up, err := net.Listen("tcp", strings.Replace(down, "127.0.0.1", "127.0.0.2", 1))
@@ -133,11 +133,11 @@ func TestNameWithSeveralAddresses(t *testing.T) {
 
 	configure(t, c, Rules{Deny: "127.0.0.1/32"}, local)
 	expect(t, c, r, delivered)
-	names.set("my_hook.test", "127.0.0.1") // a name that was good is not trusted for that
+	names.set("my_hook.test", "127.0.0.1") // a name that was allowed earlier is checked again
 	expect(t, c, r, refused(refusedDenied))
 
 	configure(t, c, Rules{Deny: "127.0.0.2/32"}, local)
-	names.set("my_hook.test", "127.0.0.2", "127.0.0.1") // the one that is allowed may come up
+	names.set("my_hook.test", "127.0.0.2", "127.0.0.1") // retryable, because the allowed address may come up later
 	expect(t, c, r, Result{Retryable, Unreachable, 0, ""})
 	s.take(t, 2)
 }

@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// Story 9, story 12: the request, byte for byte.
+// Stories 9 and 12: the HTTP request must match the expected text byte for byte.
 func TestRequestOnTheWire(t *testing.T) {
 	l := listen(t)
 	r := notification("http://" + l.Addr().String() + "/hook")
@@ -62,7 +62,7 @@ func TestHeaders(t *testing.T) {
 	}
 }
 
-// Story 10.
+// Story 10: the path and query of the endpoint URL are sent unmodified.
 func TestPathAndQueryStayAsWritten(t *testing.T) {
 	s, c := startServer(t, nil), newClient(t, Rules{}, local)
 	for _, target := range []string{"/hook?token=a%20b&x=1", "/a%2fb/%41/../c?", "//a", "/a|b%2F{c}?d=e+f;g|"} {
@@ -71,7 +71,7 @@ func TestPathAndQueryStayAsWritten(t *testing.T) {
 	}
 }
 
-// Story 11, for subscriptions that were stored before Subscribe refused these.
+// Story 11: invalid URLs fail permanently. They can occur in subscriptions stored before Subscribe rejected such URLs.
 func TestBadEndpoints(t *testing.T) {
 	c := newClient(t, Rules{}, local)
 	for _, url := range []string{"http://a.test:99999/", "http://a.test/?a b", "http://u:secret@a.test/%zz", "http://a.test/\r\n", "ftp://a.test", ""} {
@@ -79,7 +79,7 @@ func TestBadEndpoints(t *testing.T) {
 	}
 }
 
-// Story 19, story 20, story 21.
+// Stories 19 to 21: the HTTP status determines whether an attempt succeeds, is retried or fails permanently.
 func TestClassesOfResponses(t *testing.T) {
 	s := startServer(t, func(w http.ResponseWriter, r *http.Request) {
 		status, _ := strconv.Atoi(r.URL.Path[1:])
@@ -108,8 +108,8 @@ func TestClassesOfResponses(t *testing.T) {
 	}
 }
 
-// startEndlessServer answers with a beginning, and goes on until the client hangs up. Then it
-// tells how many bytes it has written.
+// startEndlessServer starts a server that writes beginning and then repeats more until the client disconnects. The
+// returned channel then receives the number of bytes written.
 func startEndlessServer(t *testing.T, beginning, more string, pause time.Duration) (*server, <-chan int) {
 	written := make(chan int, 1)
 	return startServer(t, func(w http.ResponseWriter, _ *http.Request) {
@@ -141,14 +141,14 @@ func TestResponsesAreBounded(t *testing.T) {
 			s, written := startEndlessServer(t, tt.beginning, tt.more, tt.pause)
 			start := time.Now()
 			expect(t, newClient(t, Rules{}, local), notification(s.URL), tt.want)
-			if n := <-written; n > 64<<20 || time.Since(start) >= timeout { // the kernel buffers some
+			if n := <-written; n > 64<<20 || time.Since(start) >= timeout { // the limit allows for kernel buffering
 				t.Errorf("the client hung up after %d bytes and %v", n, time.Since(start))
 			}
 		})
 	}
 }
 
-// Story 17.
+// Story 17: an attempt times out if the server is silent or never finishes its response.
 func TestTimeout(t *testing.T) {
 	silent := listen(t).Addr().String()
 	dripping, _ := startEndlessServer(t, "HTTP/1.1 200 OK\r\n", "A: b\r\n", 10*time.Millisecond)
@@ -158,7 +158,7 @@ func TestTimeout(t *testing.T) {
 	}
 }
 
-// Story 24. However many connections are idle, one attempt posts twice at most.
+// Story 24: one attempt sends at most two requests, however many idle connections there are.
 func TestBrokenConnectionIsReplacedOnce(t *testing.T) {
 	const idle = 8
 	var (
@@ -176,7 +176,7 @@ func TestBrokenConnectionIsReplacedOnce(t *testing.T) {
 	})
 	c, r := newClient(t, Rules{}, local), notification(s.URL)
 	breaks.Store(1)
-	expect(t, c, r, Result{Retryable, Unreachable, 0, ""}) // a new one is not stale
+	expect(t, c, r, Result{Retryable, Unreachable, 0, ""}) // a failure on a new connection is not retried within the attempt
 	s.take(t, 1)
 
 	arrived.Add(idle)

@@ -15,7 +15,7 @@ func invocation(name string) Request {
 	return Request{Channel: Function, Endpoint: "arn:aws:lambda:us-east-1:000000000000:function:" + name, Body: []byte(`{"Records":[]}`)}
 }
 
-// Story 37: a function that takes its event and fails has been delivered to.
+// Story 37: an event counts as delivered once the function accepts it, even if the function then fails.
 func TestFunctions(t *testing.T) {
 	s := startServer(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Amz-Function-Error", "Unhandled")
@@ -34,7 +34,7 @@ func TestFunctions(t *testing.T) {
 	}
 	expect(t, c, invocation("busy"), Result{Retryable, Answered, 429, ""})
 	expect(t, c, invocation("g"), Result{Retryable, NotConfigured, 0, "function:g"})
-	expect(t, c, notification(s.URL), refused(refusedLoopback)) // although a connection is open
+	expect(t, c, notification(s.URL), refused(refusedLoopback)) // rejected even though a connection to this server is already open
 
 	configure(t, c, rules, Site{Ports: []string{s.address}})
 	expect(t, c, invocation("f"), refused(refusedMember))

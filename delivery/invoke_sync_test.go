@@ -19,7 +19,7 @@ func syncCall(name string) Invocation {
 	return Invocation{Function: r.Endpoint, Event: r.Body}
 }
 
-// expectOutcome invokes a function, whose result must have a detail that contains the given one.
+// expectOutcome invokes a function, and checks that the outcome is want and that the result's Detail contains detail.
 func expectOutcome(t *testing.T, c *Client, in Invocation, want InvokeOutcome, detail string) InvokeResult {
 	t.Helper()
 	got := c.Invoke(t.Context(), in)
@@ -40,7 +40,7 @@ func TestInvokeClassifiesResponses(t *testing.T) {
 		want       InvokeOutcome
 		detail     string
 		retryAfter time.Duration
-		response   string // of a success, if it is not the body
+		response   string // expected response on success, if it differs from body
 	}{
 		"empty":                   {status: 204, want: Succeeded},
 		"text":                    {body: "done", want: Succeeded},
@@ -154,7 +154,7 @@ func TestNotReachedMeansThatNothingWasSent(t *testing.T) {
 	expectOutcome(t, c, syncCall("tls"), NotReached, "")
 	expectOutcome(t, c, syncCall("f"), Succeeded, "")
 	crash.Store(true)
-	expectOutcome(t, c, syncCall("f"), Failed, "") // on the kept connection; the second attempt cannot connect
+	expectOutcome(t, c, syncCall("f"), Failed, "") // fails on the reused connection; the retry then cannot connect
 	expectOutcome(t, c, syncCall("f"), NotReached, "refused")
 	s.take(t, 2)
 }
@@ -166,7 +166,7 @@ func TestInvokeHangsUpAtItsTimeout(t *testing.T) {
 		}
 	})
 	c, in := newClient(t, Rules{Functions: "f=" + s.URL}, Site{}), syncCall("f")
-	expectOutcome(t, c, in, Succeeded, "") // so that the timeout does not include connecting
+	expectOutcome(t, c, in, Succeeded, "") // opens a connection, so that the timeout below excludes connecting
 	in.TraceID, in.Timeout = "hang", 300*time.Millisecond
 	expectOutcome(t, c, in, Failed, "no response within 300ms")
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// proxyTo is a proxy for u:secret that finds every host at one of two servers.
+// proxyTo returns a proxy handler that requires the credentials u:secret and routes every host to plain or secure.
 func proxyTo(plain, secure *server) http.HandlerFunc {
 	forward := httputil.ReverseProxy{
 		Rewrite:   func(r *httputil.ProxyRequest) { r.Out.URL.Host = plain.address },
@@ -47,7 +47,7 @@ func TestProxy(t *testing.T) {
 		"http":  startServer(t, proxyTo(plain, secure)),
 		"https": startTLSServer(t, serving(root.issue(t)), proxyTo(plain, secure)),
 	} {
-		// The proxy may be on loopback where endpoints may not.
+		// A proxy on loopback is allowed even when endpoints on loopback are not.
 		c, names := newResolvingClient(t, Rules{Proxy: scheme + "://u:secret@" + proxy.address, CA: root.pem()}, Site{})
 		expect(t, c, notification("http://a:secret@hook.test/a|b?c"), delivered)
 		equal(t, "target", proxy.take(t, 1)[0].RequestURI, "http://hook.test/a|b?c")

@@ -37,7 +37,7 @@ func rejectingRelay(t *testing.T, stage, reply string) (address string) {
 }
 
 func TestOnlyRejectedRecipientOrContentIsPermanent(t *testing.T) {
-	const to = "relay-sender@b.test" // its words must not count when a reply repeats it
+	const to = "relay-sender@b.test" // "relay" and "sender" in an echoed address must not affect the classification
 	for _, tt := range []struct {
 		stage, reply string
 		want         Class

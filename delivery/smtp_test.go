@@ -29,15 +29,15 @@ func mailTo(address string) Request {
 	return r
 }
 
-// mailServer is an SMTP server. It refuses an address such as 550@b.test with that code.
+// mailServer is a fake SMTP server. It rejects an address such as 550@b.test with the reply code in its local part.
 type mailServer struct {
 	tls       *tls.Config
 	implicit  bool
 	utf8      bool
-	mechanism string // by which u:secret signs in
+	mechanism string // AUTH mechanism that the server accepts for u:secret
 }
 
-// mailSession is what a mailServer was told.
+// mailSession records what a mailServer received in one SMTP session.
 type mailSession struct {
 	mechanism string
 	done      chan<- mailSession
@@ -120,7 +120,7 @@ func (s *loginServer) Next(response []byte) (challenge []byte, done bool, err er
 	return nil, true, s.signIn("", s.user, string(response))
 }
 
-// Story 39: any text reads back unchanged, and none becomes a header.
+// Story 39: any text survives encoding as an email unchanged, and cannot inject a header.
 func TestMailReadsBack(t *testing.T) {
 	address, mails := mailServer{}.start(t)
 	c := newClient(t, Rules{SMTP: "smtp://" + address + "?from=sns@a.test"}, Site{})
@@ -152,7 +152,7 @@ func TestMailReadsBack(t *testing.T) {
 	}
 }
 
-// Story 42.
+// Story 42: each kind of SMTP failure produces the expected result.
 func TestMailFailures(t *testing.T) {
 	address, mails := mailServer{}.start(t)
 	relay := "smtp://" + address

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// ca signs certificates; the zero value lets them sign themselves.
+// ca signs certificates. The zero value issues self-signed certificates.
 type ca struct{ tls.Certificate }
 
 func newCA(t *testing.T) ca { return ca{ca{}.issue(t, asCA)} }
@@ -58,7 +58,7 @@ func startTLSServer(t *testing.T, config *tls.Config, handle http.HandlerFunc) *
 	return s
 }
 
-// Story 22, story 23: a bad certificate is tried again, its fault is named and not remembered.
+// Stories 22 and 23: an invalid server certificate causes a retryable failure that names the problem and is not cached.
 func TestCertificatesAreVerified(t *testing.T) {
 	root := newCA(t)
 	intermediate := ca{root.issue(t, asCA)}

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// arm returns the client's end, and whether the order was taken.
+// arm sends a failpoint command over a pipe. It returns the client's end, and reports whether the command was accepted.
 func arm(t *testing.T, verb string) (net.Conn, bool) {
 	client, server := net.Pipe()
 	t.Cleanup(func() { _ = client.Close() })

@@ -48,7 +48,7 @@ func await(t *testing.T, what string, done func() bool) {
 }
 
 func TestEachBrokerIsItsOwn(t *testing.T) {
-	t.Setenv("HOLDFAST_EXPECT_DATA", "true") // of the user's own node
+	t.Setenv("HOLDFAST_EXPECT_DATA", "true") // meant for the user's own node; test brokers must ignore it
 	first, second := holdfasttest.Start(t, "--region", "eu-west-1"), holdfasttest.Start(t)
 	if first.Config.Region != "eu-west-1" || second.Config.Region != "us-east-1" {
 		t.Errorf("got regions %q and %q", first.Config.Region, second.Config.Region)
@@ -82,7 +82,7 @@ func TestMessageOutlastsASnapshot(t *testing.T) {
 	}
 }
 
-// failInChild runs body as a test in a process of its own, which must fail, and returns its output.
+// failInChild runs body as a test in a child process, checks that the test fails, and returns its output.
 func failInChild(t *testing.T, body func()) string {
 	t.Helper()
 	if os.Getenv("IN_CHILD") != "" {

@@ -17,7 +17,7 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// ephemeral is the command as other languages run it, with dir as its working and temporary folder.
+// ephemeral returns the command that tests in other languages run, with dir as its working and temporary directory.
 func ephemeral(t *testing.T, dir string, flags ...string) *exec.Cmd {
 	command := exec.CommandContext(t.Context(), os.Getenv("HOLDFAST_BIN"), append([]string{"serve", "--ephemeral", "--port-file", "port"}, flags...)...)
 	command.Dir, command.Env = dir, []string{"TMPDIR=" + dir, "PATH=" + os.Getenv("PATH")}
@@ -37,7 +37,7 @@ func start(t *testing.T, command *exec.Cmd) string {
 	return "http://127.0.0.1:" + strings.TrimSpace(string(port))
 }
 
-// live starts a broker, creates a queue and stops it. It returns the time until the answer.
+// live starts a broker, creates a queue and stops the broker. It returns the time from startup to the response.
 func live(t *testing.T, command *exec.Cmd) time.Duration {
 	t.Helper()
 	began := time.Now()

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/httpapi"
 )
 
-// allocations is what a call of f allocates on average, in the best of several rounds:
-// other goroutines and emptied pools only add to it.
+// allocations returns the average allocations per call of f. It takes the lowest of several rounds, because other
+// goroutines and emptied pools can only inflate the result.
 func allocations(f func()) (objects, bytes uint64) {
 	const rounds, calls = 10, 32
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
@@ -32,8 +32,7 @@ func allocations(f func()) (objects, bytes uint64) {
 	return objects / calls, bytes / calls
 }
 
-// A request allocates a few small objects, idleBroker's among them, and nothing for
-// the bodies of its messages.
+// A request allocates only a few small objects (including those of idleBroker), and nothing for message bodies.
 func TestAllocationsOfRequests(t *testing.T) {
 	for _, test := range []struct {
 		name    string

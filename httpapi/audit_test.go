@@ -12,12 +12,12 @@ import (
 	"holdfast.internal/httpapi/audit"
 )
 
-// auditedWorld is a world with an audit log, and what a test expects of it.
+// auditedWorld is a test world with an audit log, plus the log lines that the test expects.
 type auditedWorld struct {
 	*world
 	log    *audit.Log
 	text   lockedBuffer
-	wanted map[string][]string // by request id
+	wanted map[string][]string // expected substrings of each log line, by request ID
 }
 
 func newAuditedWorld(t *testing.T, data bool) *auditedWorld {
@@ -27,12 +27,13 @@ func newAuditedWorld(t *testing.T, data bool) *auditedWorld {
 	return w
 }
 
-// want expects one line with these parts for a request; without parts, none.
+// want expects one audit line containing parts for the request behind r, or no line if parts is empty.
 func (w *auditedWorld) want(r response, parts ...string) {
 	w.wanted[r.header["x-amzn-requestid"]] = parts
 }
 
-// check ends the log. No line may have one of the secrets, the word secret, or a signature.
+// check closes the log and verifies the expected lines. No line may contain any of secrets, the word "secret", or a
+// signature.
 func (w *auditedWorld) check(secrets ...string) {
 	w.t.Helper()
 	w.log.Close(context.Background())

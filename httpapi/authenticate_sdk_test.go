@@ -23,8 +23,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// wholeBodies sends a copy of each body. SDK and proxy close theirs when the answer begins, which
-// now and then breaks the connection and would count as a retry.
+// wholeBodies sends a copy of each request body. The SDK and the proxy close the original when the response begins,
+// which occasionally breaks the connection and would be counted as a retry.
 type wholeBodies struct{ http.RoundTripper }
 
 func (t wholeBodies) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -38,7 +38,7 @@ func (t wholeBodies) RoundTrip(r *http.Request) (*http.Response, error) {
 	return t.RoundTripper.RoundTrip(r)
 }
 
-// behindProxy puts a proxy that renames the host in front of the world, and counts the 403s that pass it.
+// behindProxy starts a proxy that rewrites the Host header, and returns its URL. It counts 403 responses in refusals.
 func (w *world) behindProxy(refusals *atomic.Int32) string {
 	node, _ := url.Parse(w.url)
 	proxy := httptest.NewServer(&httputil.ReverseProxy{
@@ -56,12 +56,12 @@ func (w *world) behindProxy(refusals *atomic.Int32) string {
 	return proxy.URL
 }
 
-// The SDK for Go corrects its clock by a refusal, and repeats no other.
+// The Go SDK corrects its clock and retries after a clock skew error, but retries no other authentication error.
 func TestCase27SDK(t *testing.T) {
 	for name, c := range map[string]struct {
 		skew             time.Duration
-		id, secret, code string // id and secret are appended to the right ones
-		refusals         int32  // of each client
+		id, secret, code string // id and secret are suffixes that corrupt the valid credentials
+		refusals         int32  // expected number of 403 responses per client
 	}{
 		"ten minutes off": {skew: 10 * time.Minute},
 		"an hour off":     {skew: -time.Hour, refusals: 1},

@@ -20,7 +20,7 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// signatureResponse is an answer in both protocols.
+// signatureResponse is the expected response to a signed request, in both the JSON and the Query protocol.
 type signatureResponse struct {
 	status      int
 	json, query string
@@ -33,7 +33,7 @@ var (
 	unknownKey          = signatureResponse{403, `#UnrecognizedClientException"`, "<Code>InvalidClientTokenId<"}
 )
 
-// lists lists queues in both protocols, and topics, and holds that all are answered so.
+// lists calls ListQueues in both protocols and ListTopics, and checks that each response matches want.
 func (a actor) lists(want signatureResponse, texts ...string) []response {
 	t := a.w.t
 	t.Helper()
@@ -79,7 +79,7 @@ func TestCases15And30WrongSecret(t *testing.T) {
 	}
 }
 
-// The cluster's time counts, which here is far from that of the API port.
+// Signatures are checked against cluster time, which here is five hours ahead of the API server's clock.
 func TestCases16And26Time(t *testing.T) {
 	w := newWorld(t, func(c *cluster.Config, _ *httpapi.Config) {
 		c.Now = func() time.Time { return time.Now().Add(5 * time.Hour) }
@@ -160,7 +160,7 @@ func TestCases20To22ChangedOnTheWay(t *testing.T) {
 		}
 	}
 	a.lists(goodSignature)
-	a.proxy = func(r *http.Request) { r.ContentLength = -1 } // chunked
+	a.proxy = func(r *http.Request) { r.ContentLength = -1 } // forces chunked encoding
 	a.lists(goodSignature)
 }
 
@@ -172,7 +172,7 @@ func TestCases23To25HostsBehindProxies(t *testing.T) {
 	for _, c := range []struct {
 		w                                                  *world
 		signed, host, public, forwardedHost, forwardedPort string
-		tried                                              string // empty: it is accepted
+		tried                                              string // hosts that the rejection lists as tried; empty if the request is accepted
 	}{
 		{w: direct, signed: "http://Holdfast.Test:1", host: "Holdfast.Test:1"},
 		{w: direct, signed: "https://holdfast.test", host: "holdfast.test:443"},
@@ -268,7 +268,7 @@ func TestPresignedURL(t *testing.T) {
 
 	list := presign("sns", "/?Action=ListTopics", 0)
 	w.get(list).expect(t, 200, worldTopic)
-	w.nobody.post(snsQuery, "ListTopics", strings.TrimPrefix(list, "/?")).expect(t, 403, "MissingAuthenticationToken") // a form signs nothing
+	w.nobody.post(snsQuery, "ListTopics", strings.TrimPrefix(list, "/?")).expect(t, 403, "MissingAuthenticationToken") // signature parameters in a form body are ignored
 	w.get(presign("sns", "/?Action=ListTopics", 61*time.Minute)).expect(t, 403, "Signature expired")
 }
 

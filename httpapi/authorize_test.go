@@ -28,7 +28,7 @@ const (
 	principalsOfA = "arn:aws:iam::" + accountA + ":"
 )
 
-// says is a statement about all resources, with more members.
+// says returns a policy statement that covers all resources, with any additional JSON members from more.
 func says(effect, action string, more ...string) string {
 	return "{" + strings.Join(append(more, fmt.Sprintf(`"Effect":%q,"Action":%q,"Resource":"*"`, effect, action)), ",") + "}"
 }
@@ -46,7 +46,7 @@ func (a actor) give(statements ...string) {
 	a.w.change(iam.PutUserPolicy{Account: user.Account, User: user.Name, Policy: "inline", Document: policyOf(strings.Join(statements, ","))})
 }
 
-// either posts the parameters of the protocol.
+// either posts json or query as the parameters, depending on the protocol.
 func (a actor) either(to api, action, json, query string) response {
 	a.w.t.Helper()
 	if to == sqsJSON {
@@ -75,7 +75,7 @@ func (w *world) makeQueue(name string, pairs ...string) {
 	w.root.call(sqsQuery, "CreateQueue", append(pairs, "QueueName", name)...).expect(w.t, 200)
 }
 
-// sendTo sends to a queue of account A. The body has to be unescaped in both protocols.
+// sendTo sends a message to a queue of account A. The body has characters that need escaping in both protocols.
 func (a actor) sendTo(to api, queue string) response {
 	return a.call(to, "SendMessage", "QueueUrl", "/"+accountA+"/"+queue, "MessageBody", "<m> & \"n\"")
 }
@@ -84,9 +84,9 @@ func deadLettersTo(queue string) []string {
 	return []string{"Attribute.1.Name", "RedrivePolicy", "Attribute.1.Value", `{"maxReceiveCount":1,"deadLetterTargetArn":"` + queuesOfA + queue + `"}`}
 }
 
-// playInWorlds gives each case a world of its own, in each protocol of SQS.
+// playInWorlds runs each case once per SQS protocol, each time in a new world.
 func playInWorlds(t *testing.T, cases map[string]func(*testing.T, *world, api)) {
-	var all sync.WaitGroup // not t.Parallel, which allows few: a world mostly waits for its election
+	var all sync.WaitGroup // t.Parallel would limit concurrency, and a world mostly waits for its election
 	defer all.Wait()
 	for name, play := range cases {
 		for _, to := range []api{sqsJSON, sqsQuery} {
@@ -278,7 +278,7 @@ func TestFunctionsServeTheClustersOwnAccount(t *testing.T) {
 	subscribe(w.b, accountB, 400)
 }
 
-// Earlier releases have stored such policies.
+// Earlier releases stored policies with a wildcard pattern in the principal.
 func TestStoredPatternStillDenies(t *testing.T) {
 	w := newWorld(t)
 	text := policyOf(says("Deny", "*", about(principalsOfA+"user/*")))

@@ -17,8 +17,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// idleBroker answers at once and does nothing, so that only httpapi is
-// measured.
+// idleBroker returns immediately without doing any work, so that benchmarks measure only httpapi.
 type idleBroker struct {
 	noIdentities
 	settings raftfsm.Settings
@@ -63,7 +62,7 @@ func (b *idleBroker) Settings() raftfsm.Settings             { return b.settings
 func (b *idleBroker) Now() sqs.Time                          { return 1_700_000_000_000 }
 func (b *idleBroker) Ready() (bool, []string)                { return true, nil }
 
-// jsonRequest is a request as an SDK sends it.
+// jsonRequest returns a JSON protocol request with the headers that an SDK sends.
 func jsonRequest(action, body string) *fasthttp.Request {
 	req := &fasthttp.Request{}
 	req.SetRequestURI("http://127.0.0.1:4566/")
@@ -87,7 +86,7 @@ func benchmark(b *testing.B, broker httpapi.Broker, req *fasthttp.Request) {
 	}
 }
 
-// repeatable returns a function that has req served, as on one connection.
+// repeatable returns a function that serves req, reusing one request context as a keep-alive connection does.
 func repeatable(tb testing.TB, broker httpapi.Broker, req *fasthttp.Request) func() {
 	tb.Helper()
 	server, err := httpapi.New(broker, httpapi.Config{NodeName: "n1"})
@@ -96,7 +95,7 @@ func repeatable(tb testing.TB, broker httpapi.Broker, req *fasthttp.Request) fun
 	}
 	var ctx fasthttp.RequestCtx
 	ctx.Init(req, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, nil)
-	ctx.Response.KeepBodyBuffer = true // as the server does
+	ctx.Response.KeepBodyBuffer = true // matches the real server's setting
 	return func() {
 		ctx.Response.Reset()
 		server.Handle(&ctx)

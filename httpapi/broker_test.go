@@ -17,8 +17,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// stateBroker is a Broker over the real state of queues, without a log, and
-// with a clock that only tests move.
+// stateBroker is a Broker backed by the real state machines, with no Raft log and a clock that tests advance manually.
 type stateBroker struct {
 	noIdentities
 	mu       sync.Mutex
@@ -29,10 +28,10 @@ type stateBroker struct {
 	bodies   map[uint64][]byte
 	next     uint64
 	settings raftfsm.Settings
-	fault    error // what Do and Receive answer, if it is there
+	fault    error // if set, Do and Receive return this error
 	reasons  []string
 
-	commands []raftfsm.Command // all that were carried out
+	commands []raftfsm.Command // every command executed so far
 }
 
 func newStateBroker() *stateBroker {
@@ -51,7 +50,7 @@ func (b *stateBroker) Do(_ context.Context, c raftfsm.Command, bodies ...[]byte)
 	if b.fault != nil {
 		return raftfsm.Outcome{}, b.fault
 	}
-	if _, err := raftfsm.AppendCommand(nil, c, bodies); err != nil { // it could not go into the log
+	if _, err := raftfsm.AppendCommand(nil, c, bodies); err != nil { // a command that cannot be encoded would never reach the log
 		return raftfsm.Outcome{}, err
 	}
 	if c, ok := c.(sns.Command); ok {
@@ -75,7 +74,7 @@ func (b *stateBroker) applyToTopics(c sns.Command, contents [][]byte) raftfsm.Ou
 	return raftfsm.Outcome{Index: b.index, Result: result}
 }
 
-// noIdentities is the part of a Broker that nobody needs while access is open.
+// noIdentities stubs the identity methods of a Broker, which are unused while access is open.
 type noIdentities struct{}
 
 var nobodyKnown = iam.New()
@@ -88,7 +87,7 @@ func (noIdentities) Origins(sqs.QueueKey) []sqs.QueueKey                   { ret
 func (noIdentities) Keyring() *keyring.Ring                                { return nil }
 func (noIdentities) NoteKeyUse(*iam.Key, string)                           {}
 
-// nowhere is an outlet without queues.
+// nowhere is an SNS delivery outlet in which no queue exists.
 type nowhere struct{}
 
 func (nowhere) Store([]byte) uint64                  { return 1 }
@@ -146,7 +145,7 @@ func (b *stateBroker) Now() sqs.Time {
 
 func (b *stateBroker) Ready() (bool, []string) { return len(b.reasons) == 0, b.reasons }
 
-// last returns the latest command that was carried out, nil if there was none.
+// last returns the most recently executed command, or nil if there is none.
 func (b *stateBroker) last() raftfsm.Command {
 	if len(b.commands) == 0 {
 		return nil
@@ -154,9 +153,9 @@ func (b *stateBroker) last() raftfsm.Command {
 	return b.commands[len(b.commands)-1]
 }
 
-// countedIDs returns a source of ids that are the same in every run.
+// countedIDs returns a generator of deterministic, sequential IDs.
 func countedIDs() func() [16]byte {
-	var n atomic.Uint64 // connections are served side by side
+	var n atomic.Uint64 // atomic, because connections are served concurrently
 	return func() (id [16]byte) {
 		binary.BigEndian.PutUint64(id[8:], n.Add(1))
 		return id

@@ -84,14 +84,14 @@ func TestStalledSendersYieldToOtherRequests(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{MaxBodies: 128 << 10})
 	e.json("CreateQueue", `{"QueueName":"q"}`)
 	var stalled []net.Conn
-	for i := range 2 { // one fills the budget and one overdraws it
+	for i := range 2 { // the first request fills the memory budget, and the second exceeds it
 		stalled = append(stalled, e.request("SendMessage", length(1<<20), strings.Repeat("x", 100_000)))
 		awaitLeased(t, e.server, (i+1)*128<<10, (i+1)*128<<10)
 	}
 	small := sendOfSize(50_000)
 	wantResponse(t, readResponse(t, e.request("SendMessage", length(len(small)), small)), 200, "MessageId")
 	wantResponse(t, readResponse(t, e.request("SendMessage", chunked, chunk(small)+chunk(""))), 200, "MessageId")
-	awaitLeased(t, e.server, 256<<10, 256<<10) // the small ones did not need their memory
+	awaitLeased(t, e.server, 256<<10, 256<<10) // the small requests succeeded while the stalled ones still held their memory
 
 	large := sendOfSize(100_000)
 	throttled := readResponse(t, e.request("SendMessage", chunked, chunk(large)+chunk("")))
@@ -124,7 +124,7 @@ func TestStalledReaderYieldsToOtherResponses(t *testing.T) {
 		t.Run(action, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t, func(c *cluster.Config, api *httpapi.Config) { c.Seed.Access, api.MaxBodies = raftfsm.PoliciesOpen, 1 })
-			for range 11 { // escaped, ten are more than the socket buffers hold
+			for range 11 { // once escaped, ten of these messages overflow the socket buffers
 				w.full.post(sqsJSON, "SendMessage", `{"QueueUrl":"q","MessageBody":"`+strings.Repeat(`\"`, 1<<20)+`"}`).expect(t, 200)
 			}
 			for i := range 200 {
@@ -186,8 +186,8 @@ func TestLivenessProbeSucceedsAtTheConnectionLimit(t *testing.T) {
 	}
 }
 
-// A blocked write resumes only when the kernel has sent much of what it holds. If that were
-// megabytes, a client that reads steadily would seem to have stalled.
+// A blocked write resumes only after the kernel has sent much of its send buffer. If the buffer held megabytes, a
+// client that reads steadily would appear stalled.
 func TestKernelHoldsLittleOfAnUnreadResponse(t *testing.T) {
 	t.Parallel()
 	e := serveBroker(t, newStateBroker(), newIdleBroker(strings.Repeat("x", 1<<20)), httpapi.Config{})

@@ -37,7 +37,7 @@ func TestTooManyConnections(t *testing.T) {
 		}
 		first, _ := ask()
 		for range 30 {
-			defer dial(t, e.addr).Close() // they say nothing
+			defer dial(t, e.addr).Close() // idle connections that send nothing
 		}
 		second, refused := ask()
 		wantResponse(t, refused, 503, "<Type>Receiver</Type><Code>ServiceUnavailable</Code>")
@@ -133,12 +133,12 @@ func TestQueryWithTheNamesOfJSON(t *testing.T) {
 
 func TestFormWithATarget(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
-	for body, want := range map[string]string{"Action=ListQueues": "<ListQueuesResponse", " {}": "{}"} { // the latter by curl -d
+	for body, want := range map[string]string{"Action=ListQueues": "<ListQueuesResponse", " {}": "{}"} { // curl -d sends JSON with a form content type
 		wantResponse(t, e.query(body, "X-Amz-Target", "AmazonSQS.ListQueues"), 200, want)
 	}
 }
 
-// lines is a log that hands each line over.
+// lines is a log writer that sends each line to the channel.
 type lines chan string
 
 func (l lines) Write(p []byte) (int, error) {

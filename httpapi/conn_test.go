@@ -24,10 +24,10 @@ import (
 	"holdfast.internal/httpapi"
 )
 
-// parkingBroker holds a receive until the test lets it go.
+// parkingBroker blocks each receive until the test resumes it.
 type parkingBroker struct {
 	*stateBroker
-	parked chan func() bool // the alive of each receive that came
+	parked chan func() bool // gets the alive callback of each blocked receive
 	resume chan struct{}
 }
 
@@ -55,7 +55,7 @@ func servePark(t *testing.T, c httpapi.Config) (*endpoint, *parkingBroker) {
 const longPoll = "POST / HTTP/1.1\r\nHost: x\r\nX-Amz-Target: AmazonSQS.ReceiveMessage\r\nContent-Length: 36\r\n\r\n" +
 	`{"QueueUrl":"q","WaitTimeSeconds":1}`
 
-// TestAlive asks about clients that wait, that send ahead, and that leave.
+// TestAlive checks the alive callback of a long poll for clients that wait, pipeline another request, or disconnect.
 func TestAlive(t *testing.T) {
 	cert, key := certificate(t)
 	for _, config := range []httpapi.Config{{}, {CertFile: cert, KeyFile: key}} {
@@ -97,7 +97,7 @@ func TestAlive(t *testing.T) {
 	}
 }
 
-// eventually waits for what another thread of the kernel or a client does.
+// eventually polls a condition for up to 30 seconds, and reports whether it became true.
 func eventually(is func() bool) bool {
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(time.Millisecond) {
 		if is() {
@@ -137,12 +137,12 @@ func dial(t testing.TB, addr string) net.Conn {
 	return client
 }
 
-// shortTimeout is one that a test waits for. What is to come within it is sent before
-// the port is served, or a machine that is slow would be late.
+// shortTimeout is a timeout that tests let expire. Data that must arrive within it is sent before the server starts, so
+// that a slow machine cannot miss the deadline.
 const shortTimeout = 500 * time.Millisecond
 
-// TestLongPollOutlivesReadTimeout parks a receive for longer than a request may
-// take to come in: the client still counts as there, and gets its answer.
+// TestLongPollOutlivesReadTimeout blocks a receive for longer than the read timeout. The client must still count as
+// connected, and must get its response.
 func TestLongPollOutlivesReadTimeout(t *testing.T) {
 	ln, state := listen(t), newStateBroker()
 	client := dial(t, ln.Addr().String())
@@ -167,7 +167,7 @@ func TestLongPollOutlivesReadTimeout(t *testing.T) {
 	}
 }
 
-// TestSlowRequestEnds sends requests that never end.
+// TestSlowRequestEnds checks that the server closes connections whose requests are never completed.
 func TestSlowRequestEnds(t *testing.T) {
 	ln, broker := listen(t), newStateBroker()
 	clients := map[string]net.Conn{}
@@ -177,7 +177,7 @@ func TestSlowRequestEnds(t *testing.T) {
 	}
 	serveOn(t, ln, broker, broker, httpapi.Config{ReadTimeout: shortTimeout, IdleTimeout: shortTimeout})
 	for text, client := range clients {
-		if err := client.SetReadDeadline(time.Now().Add(15 * time.Second)); err != nil { // half of what is usual
+		if err := client.SetReadDeadline(time.Now().Add(15 * time.Second)); err != nil { // half of the server's default timeout
 			t.Fatal(err)
 		}
 		if _, err := io.ReadAll(client); err != nil {
@@ -187,7 +187,7 @@ func TestSlowRequestEnds(t *testing.T) {
 	}
 }
 
-// TestAbort breaks everything off at once, also a receive that is parked.
+// Abort closes all connections immediately, including one with a blocked receive.
 func TestAbort(t *testing.T) {
 	e, broker := servePark(t, httpapi.Config{})
 	client := e.dial(false)
@@ -204,7 +204,7 @@ func TestAbort(t *testing.T) {
 	}
 }
 
-// TestShutdownGivesUp shuts down with a receive that does not end.
+// Shutdown returns an error if a receive is still blocked when the context expires.
 func TestShutdownGivesUp(t *testing.T) {
 	e, broker := servePark(t, httpapi.Config{})
 	client := e.dial(false)
@@ -221,7 +221,7 @@ func TestShutdownGivesUp(t *testing.T) {
 	}
 }
 
-// certificate makes a certificate for the tests, and returns its files.
+// certificate creates a self-signed certificate, and returns the paths of the certificate and key files.
 func certificate(t *testing.T) (certFile, keyFile string) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

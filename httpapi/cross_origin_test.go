@@ -76,7 +76,7 @@ func TestLinksFromOtherOrigins(t *testing.T) {
 	link := "/confirm?TopicArn=" + ordersARN + "&Token=" + token
 	e.do("POST", link, nil, "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Mode", "no-cors").expect(t, 403)
 	e.do("GET", link, nil, "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Mode", "navigate").expect(t, 200)
-	e.do("POST", link, nil, "Origin", "null").expect(t, 200, "confirmed") // the button, since its page sends no referrer
+	e.do("POST", link, nil, "Origin", "null").expect(t, 200, "confirmed") // the confirm button's Origin is null, because its page sends no referrer
 	e.query("Action=Unsubscribe&AWSAccessKeyId=any&SubscriptionArn="+subscription, "Origin", foreignOrigin).expect(t, 403)
 }
 

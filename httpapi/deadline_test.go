@@ -10,8 +10,8 @@ func TestDeadlineIsSetWhenItMatters(t *testing.T) {
 	var d deadline
 	for _, step := range []struct {
 		name string
-		want []time.Duration // from start; negative: none
-		set  time.Duration   // 0: not touched
+		want []time.Duration // deadlines as offsets from start; negative means no deadline
+		set  time.Duration   // deadline expected to be set on the connection; 0 means unchanged
 	}{
 		{"first", []time.Duration{30 * time.Second}, 30 * time.Second},
 		{"again at once", []time.Duration{30*time.Second + 10*time.Millisecond}, 0},
@@ -41,7 +41,7 @@ func TestDeadlineIsSetWhenItMatters(t *testing.T) {
 	}
 }
 
-// moment is after start; none if it would be before.
+// moment returns start plus after, or the zero time if after is negative.
 func moment(start time.Time, after time.Duration) time.Time {
 	if after < 0 {
 		return time.Time{}

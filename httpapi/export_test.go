@@ -12,10 +12,10 @@ import (
 // Handle serves one request without a connection.
 func (s *Server) Handle(ctx *fasthttp.RequestCtx) { s.handle(ctx).Release() }
 
-// Leased is the total size of the leases of requests and responses.
+// Leased returns the total size of the memory leases held by requests and responses.
 func (s *Server) Leased() int { return s.api.Leased() }
 
-// ActionsOf are the names of all actions of a built-in service.
+// ActionsOf returns the sorted names of all actions of a built-in service.
 func ActionsOf(name string) []string {
 	services := Config{}.withDefaults().Services
 	i := slices.IndexFunc(services, func(s *awsapi.Service) bool { return s.Name == name })

@@ -17,7 +17,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestFaults looks at what clients are told when the broker cannot serve.
+// TestFaults checks the errors that clients receive when the broker cannot serve a request.
 func TestFaults(t *testing.T) {
 	for _, tt := range []struct {
 		fault                  error
@@ -29,7 +29,7 @@ func TestFaults(t *testing.T) {
 		{cluster.ErrOverloaded, 403, "not-applied", "RequestThrottled;Sender", ""},
 		{context.Canceled, 503, "unknown", "ServiceUnavailable;Receiver", ""},
 		{errors.New("a bug"), 500, "unknown", "InternalFailure;Receiver", "a bug"},
-		// The state's answer to a command that has panicked, perhaps half done.
+		// The state machine returns this error for a command that panicked and may be partly applied.
 		{&sqs.Error{Code: sqs.InternalFailure, Reason: "x"}, 500, "unknown", "InternalFailure;Receiver", ""},
 	} {
 		broker := newStateBroker()
@@ -56,11 +56,11 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// startingBroker does not know its cluster before it is awaited.
+// startingBroker imitates a starting node, which knows the cluster's settings only after a caller has waited for them.
 type startingBroker struct {
 	*stateBroker
 	cluster raftfsm.Settings
-	fault   error // of the wait
+	fault   error // error returned by the wait
 }
 
 func (b *startingBroker) AwaitFormed(context.Context) error {
@@ -70,8 +70,8 @@ func (b *startingBroker) AwaitFormed(context.Context) error {
 	return b.fault
 }
 
-// TestStartingNodeWaits: a request that comes before the node has read its log is
-// answered by the settings of the cluster, or not at all.
+// A request that arrives before the node has replayed its log waits for the cluster's settings, and is never served
+// without them.
 func TestStartingNodeWaits(t *testing.T) {
 	broker := &startingBroker{stateBroker: newStateBroker()}
 	broker.settings.ClusterID, broker.settings.Account = "c", "111111111111"
@@ -214,7 +214,7 @@ func TestDrainClosesConnections(t *testing.T) {
 	}
 }
 
-// lockedBuffer is a log that a server writes while a test reads.
+// lockedBuffer collects log output, and is safe to read while the server writes to it.
 type lockedBuffer struct {
 	mu  sync.Mutex
 	buf bytes.Buffer

@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestFIFOCommands looks at what is made of requests about a FIFO queue, and at
-// what is refused before the state is asked.
+// TestFIFOCommands checks which commands result from requests to a FIFO queue, and which requests are rejected before
+// they reach the state machine.
 func TestFIFOCommands(t *testing.T) {
 	queue := sqs.QueueKey{Account: "000000000000", Name: "q.fifo"}
 	sent := func(change func(*sqs.SendEntry)) sqs.SendMessageBatch {
@@ -23,8 +23,8 @@ func TestFIFOCommands(t *testing.T) {
 	hashed := func(e *sqs.SendEntry) { e.DeduplicationID, e.BodySHA256 = "", sha256.Sum256([]byte("same")) }
 	for _, tt := range []struct {
 		action, body string
-		want         any    // the command
-		refused      string // or the message
+		want         any    // expected command, if the request is accepted
+		refused      string // expected error message, if the request is rejected
 	}{
 		{"SendMessage", `"MessageBody":"same","MessageGroupId":"g","MessageDeduplicationId":"d"`, sent(func(*sqs.SendEntry) {}), ""},
 		{"SendMessage", `"MessageBody":"same","MessageGroupId":"g"`, sent(hashed), ""},
@@ -54,8 +54,7 @@ func TestFIFOCommands(t *testing.T) {
 	}
 }
 
-// TestFIFOAttributes looks at what a received FIFO message shows, before and
-// after it was moved to a dead-letter queue.
+// TestFIFOAttributes checks the attributes of a received FIFO message, before and after a move to a dead-letter queue.
 func TestFIFOAttributes(t *testing.T) {
 	sum := sha256.Sum256([]byte("same"))
 	c := sqs.Content{MessageID: sqs.MessageID{0xab}, SenderID: "anonymous", GroupID: "g", DeduplicationID: hex.EncodeToString(sum[:]), Body: []byte("same")}

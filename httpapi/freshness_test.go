@@ -16,13 +16,13 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// laggard is a follower of the world's node that applies nothing unless it is told to Sync. Its one
-// resource is the queue q.
+// laggard imitates a lagging follower of the world's node: it catches up only when Sync is called. Its only resource is
+// the queue q.
 type laggard struct {
 	*cluster.Node
 	view   atomic.Pointer[laggardView]
 	cutOff atomic.Bool
-	ahead  atomic.Int64 // of its clock, in milliseconds
+	ahead  atomic.Int64 // clock offset in milliseconds
 
 	beforeDo   func()
 	beforePoll func(*line.Poll)
@@ -61,7 +61,7 @@ func (l *laggard) Poll(ctx context.Context, p line.Poll) (cluster.Delivery, erro
 	return l.Node.Poll(ctx, p)
 }
 
-// through starts a laggard, and returns the actor as a client of it.
+// through starts an API server backed by l, and returns a copy of the actor that uses that server.
 func (a actor) through(l *laggard) actor {
 	w := *a.w
 	l.Node = w.node
@@ -70,14 +70,14 @@ func (a actor) through(l *laggard) actor {
 	return a
 }
 
-// receiveWhile has a long poll wait at l until a change was made and a message sent.
+// receiveWhile starts a long poll on l and, while the poll waits, calls change and then sends a message.
 func (a actor) receiveWhile(to api, l *laggard, change func()) response {
 	var meanwhile sync.WaitGroup
 	defer meanwhile.Wait()
 	var polls atomic.Int32
 	l.beforePoll = func(p *line.Poll) {
 		if polls.Add(1) == 1 {
-			p.Wait = time.Hour // however slow the machine is
+			p.Wait = time.Hour // long enough for any slow machine
 			p.Parked = sync.OnceFunc(func() { meanwhile.Go(func() { change(); a.w.root.sendTo(to, "q") }) })
 		} else if p.Waited == 0 {
 			a.w.t.Error("the wait begins anew")

@@ -24,14 +24,14 @@ const (
 
 var oddParameter = "&PolicyDocument=" + url.QueryEscape(oddDocument)
 
-// iam calls an action, with its parameters behind an &, and expects the status and the texts.
+// iam makes an IAM call, written as "Action&parameters", and checks that the response has the status and the texts.
 func (a actor) iam(call string, status int, texts ...string) response {
 	a.w.t.Helper()
 	action, parameters, _ := strings.Cut(call, "&")
 	return a.post(api{"IAM", "iam", iamapi.Version}, action, parameters).expect(a.w.t, status, texts...)
 }
 
-// textsOf joins the contents of all elements of a name with blanks.
+// textsOf returns the contents of all XML elements with the given name, joined by spaces.
 func (r response) textsOf(name string) string {
 	var texts []string
 	for _, match := range regexp.MustCompile("<"+name+">([^<]*)").FindAllStringSubmatch(r.body, -1) {
@@ -40,7 +40,7 @@ func (r response) textsOf(name string) string {
 	return strings.Join(texts, " ")
 }
 
-// delegate gives the user none these statements and no others.
+// delegate sets the only policy of the user named "none" to the given statements.
 func (w *world) delegate(statements string) {
 	w.t.Helper()
 	w.root.iam("PutUserPolicy&UserName=none&PolicyName=p&PolicyDocument="+url.QueryEscape(`{"Version":"2012-10-17","Statement":[`+statements+`]}`), 200)
@@ -78,7 +78,7 @@ func TestCase55InlinePolicy(t *testing.T) {
 	const named = "&UserName=none&PolicyName=p"
 	w.root.iam("PutUserPolicy"+named+oddParameter, 200)
 	encoded := w.root.iam("GetUserPolicy"+named, 200).textsOf("PolicyDocument")
-	for _, decode := range []func(string) (string, error){url.PathUnescape, url.QueryUnescape} { // as botocore, as Terraform
+	for _, decode := range []func(string) (string, error){url.PathUnescape, url.QueryUnescape} { // botocore uses the first decoding, Terraform the second
 		if got, err := decode(encoded); got != oddDocument {
 			t.Errorf("got %q, %v; want %q", got, err, oddDocument)
 		}
@@ -185,7 +185,7 @@ func TestIAMEveryActionNeedsPermissionAndStaysInItsAccount(t *testing.T) {
 		w.nobody.iam(a.Name+parameters, 403, "MissingAuthenticationToken")
 		w.full.iam(a.Name+parameters, 403, "<Code>AccessDenied<", "user/full is not authorized to perform: iam:"+a.Name+" on resource: ")
 		switch a.Name {
-		case "CreateUser", "CreatePolicy": // in its own account
+		case "CreateUser", "CreatePolicy": // skipped: these act on the caller's own account
 		case "ListUsers", "ListPolicies", "ListAccountAliases", "ListVirtualMFADevices":
 			if got := w.b.iam(a.Name, 200); strings.Contains(got.body, iamOfA) {
 				t.Errorf("%s of another account: got %s", a.Name, got.body)

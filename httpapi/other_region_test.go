@@ -18,7 +18,8 @@ const (
 	foreignTopicARN = "arn:aws:sns:eu-west-2:" + accountA + ":t"
 )
 
-// regionClients returns clients of an open cluster in us-east-1: one signs for it, one for eu-west-2.
+// regionClients returns two clients of an open cluster in us-east-1: local signs for that region, foreign for
+// eu-west-2.
 func regionClients(t *testing.T) (local, foreign actor) {
 	local = newWorld(t, func(c *cluster.Config, _ *httpapi.Config) { c.Seed.Access = raftfsm.DefaultSettings().Access }).root
 	foreign = local

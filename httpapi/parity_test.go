@@ -24,7 +24,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// noteBroker notes what it is asked for.
+// noteBroker records the commands that it receives.
 type noteBroker struct {
 	*idleBroker
 	commands []any
@@ -58,7 +58,7 @@ func (b *noteBroker) ParseHandle(text string) (sqs.Receipt, bool) {
 	return sqs.Receipt{Sequence: uint64(len(text))}, !strings.HasPrefix(text, "bad")
 }
 
-// members are a request in a form that both protocols can be made of.
+// members holds the parameters of one request in both the JSON and the Query protocol.
 type members struct {
 	json  map[string]any
 	query url.Values
@@ -74,7 +74,7 @@ func (m *members) int(name string, value int64) {
 	m.query.Set(name, strconv.FormatInt(value, 10))
 }
 
-// attribute sets an attribute of a message, at a prefix of the Query form.
+// attribute sets a message attribute in both protocols. The prefix applies to the Query parameter names.
 func (m *members) attribute(prefix, name, dataType string, value []byte, isBinary bool) {
 	member := map[string]any{"DataType": dataType}
 	prefix += "MessageAttribute.7."
@@ -90,12 +90,11 @@ func (m *members) attribute(prefix, name, dataType string, value []byte, isBinar
 	m.json["MessageAttributes"] = map[string]any{name: member}
 }
 
-// requestOf makes a request of an action out of arbitrary parts; flags say
-// which of them are there.
+// requestOf builds a request for action from arbitrary values. The bits of flags select which parameters are present.
 func requestOf(action string, flags uint16, a, b string, n int64, value []byte) *members {
 	m := &members{json: map[string]any{}, query: url.Values{"Action": {action}}}
 	if strings.HasSuffix(action, "Batch") {
-		m.json["Entries"] = []any{} // which none are in Query
+		m.json["Entries"] = []any{} // equivalent to a Query request without entries
 	}
 	given := func(bit int) bool { return flags>>bit&1 != 0 }
 	m.text("QueueUrl", "http://x/000000000000/q")
@@ -135,7 +134,7 @@ func requestOf(action string, flags uint16, a, b string, n int64, value []byte) 
 	return m
 }
 
-// others adds what move tasks and permissions have.
+// others adds the parameters of the move task and permission actions.
 func (m *members) others(a, b string, n int64, texts, numbers bool) {
 	if numbers {
 		m.int("MaxNumberOfMessagesPerSecond", n)
@@ -153,7 +152,7 @@ func (m *members) others(a, b string, n int64, texts, numbers bool) {
 	m.query.Set("ActionName.1", "SendMessage")
 }
 
-// batch adds entries, if the action has them.
+// batch adds batch entries if action is a batch action.
 func (m *members) batch(action, a, b string, n int64, value []byte, isBinary bool) {
 	if !strings.HasSuffix(action, "Batch") {
 		return
@@ -186,8 +185,7 @@ var (
 	queryMessage = regexp.MustCompile(`(?s)<Message>(.*?)</Message>`)
 )
 
-// FuzzProtocolParity sends one request in both protocols: the commands must be
-// the same, and so must the refusals.
+// FuzzProtocolParity sends the same request in both protocols, and checks that the resulting commands or errors match.
 func FuzzProtocolParity(f *testing.F) {
 	for i := range parityActions {
 		f.Add(uint8(i), uint16(0xfffe), "a", "String", int64(5), []byte("x"))
@@ -233,7 +231,7 @@ func FuzzProtocolParity(f *testing.F) {
 // handle serves one request without a connection.
 func handle(t *testing.T, broker httpapi.Broker, req *fasthttp.Request) *fasthttp.Response {
 	t.Helper()
-	log := audit.New(io.Discard, audit.Config{Data: true}) // which reads the request once more
+	log := audit.New(io.Discard, audit.Config{Data: true}) // exercises the audit log, which reads the request again
 	defer log.Close(t.Context())
 	server, err := httpapi.New(broker, httpapi.Config{NewID: func() [16]byte { return [16]byte{1} }, Audit: log})
 	if err != nil {

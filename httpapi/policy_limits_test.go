@@ -96,7 +96,7 @@ func TestRequestValuesAreCheckedBeforePoliciesSeeThem(t *testing.T) {
 	}
 }
 
-// AWS accepts such a policy, and tests that were validated against it use one.
+// AWS accepts an Allow statement with an invalid condition value, and tests validated against AWS rely on that.
 func TestAllowWithInvalidConditionValueIsAccepted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// brokenPolicies are statements that no policy may have: they would permit nothing,
-// or something else than they say.
+// brokenPolicies lists statements that must be rejected, because they would permit nothing or would not mean what they
+// say.
 var brokenPolicies = []string{
 	``,
 	`{}`,
@@ -33,11 +33,10 @@ func policyOf(statements string) string {
 	return `{"Version":"2012-10-17","Statement":[` + statements + "]}"
 }
 
-// invalidPolicy is AWS's error, up to the cause that follows it.
+// invalidPolicy is the prefix of AWS's error message, which is followed by the reason.
 const invalidPolicy = "InvalidAttributeValue: Invalid value for the parameter Policy. Reason: "
 
-// TestBrokenPolicies: what could not be evaluated is refused when it is set, for
-// queues and for topics alike.
+// A queue or topic policy that could not be evaluated is rejected when it is set.
 func TestBrokenPolicies(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.json("CreateQueue", `{"QueueName":"q"}`)
@@ -63,7 +62,7 @@ func TestBrokenPolicies(t *testing.T) {
 	}
 }
 
-// TestTopicPolicies: what else AWS says of the policy of a topic.
+// TestTopicPolicies checks the additional rules that AWS applies to topic policies.
 func TestTopicPolicies(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -97,7 +96,7 @@ func TestTopicPolicies(t *testing.T) {
 	}
 }
 
-// TestPermissionLimits: no permission makes a policy that could not be set.
+// AddPermission cannot build a policy that would be rejected if it were set directly.
 func TestPermissionLimits(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.json("CreateQueue", `{"QueueName":"q"}`)
@@ -120,13 +119,13 @@ func TestPermissionLimits(t *testing.T) {
 	if got, want := permitQueue("c", ","+numbered(11, `"1%011d"`)), "OverLimit: 51 Principals were found, maximum allowed is 50."; got != want {
 		t.Errorf("51 principals in a statement: got %s, want %s", got, want)
 	}
-	for i := range 5 { // the default policy has a principal, too
+	for i := range 5 { // the default policy's principal also counts toward the limit
 		r := e.sns(fmt.Sprint("Action=AddPermission&ActionName.member.1=Publish&Label=", i, topicAccounts.String(), "&TopicArn=", ordersARN))
 		if full := i == 4; (r.status == 200) == full || full && !strings.Contains(r.body, "policy has more than 200 principals") {
 			t.Errorf("label %d: got %d %s", i, r.status, r.body)
 		}
 	}
-	for i := range 6 { // the last one that goes leaves a policy without statements
+	for i := range 6 { // removing the last label leaves a policy without statements
 		if r := e.sns(fmt.Sprint("Action=RemovePermission&Label=", i, "&TopicArn=", ordersARN)); r.status != 200 {
 			t.Errorf("label %d: got %d %s", i, r.status, r.body)
 		}

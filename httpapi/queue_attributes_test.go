@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// setAttribute sets an attribute of queue q and returns the answer, and the
-// attribute as the state was told.
+// setAttribute sets an attribute of queue q. It returns the response, and the attribute as the state machine received
+// it.
 func (e *endpoint) setAttribute(name sqs.AttributeName, value string) (response, sqs.Attribute) {
 	e.t.Helper()
 	body, err := json.Marshal(map[string]any{"QueueUrl": "q", "Attributes": map[string]string{string(name): value}})
@@ -25,7 +25,7 @@ func (e *endpoint) setAttribute(name sqs.AttributeName, value string) (response,
 	return r, sqs.Attribute{}
 }
 
-// errorText is the code and message of a JSON error.
+// errorText returns the code and message of a JSON error response, or "" for a success.
 func (r response) errorText(t *testing.T) string {
 	t.Helper()
 	if r.status == 200 {
@@ -221,8 +221,7 @@ func TestPolicy(t *testing.T) {
 
 const ours = `"Principal":{"AWS":"arn:aws:iam::000000000000:user/x"}`
 
-// grammar is a policy of one statement with the given members, and with others
-// that it needs.
+// grammar returns a policy with one statement that has the given JSON members, plus defaults for missing required ones.
 func grammar(members ...string) string {
 	text := strings.Join(members, ",")
 	for _, needed := range []string{`"Effect":"Allow"`, `"Principal":"*"`, `"Action":"SQS:SendMessage"`, `"Resource":"*"`} {

@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// rivalBroker has somebody else change the policy of q before it is replaced, a
-// number of times.
+// rivalBroker simulates concurrent writers: it changes the policy of q just before each replacement, up to rivals
+// times.
 type rivalBroker struct {
 	*stateBroker
 	rivals int
@@ -34,8 +34,7 @@ func (b *rivalBroker) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byt
 	return b.stateBroker.Do(ctx, c, bodies...)
 }
 
-// TestPermissionsAmongRivals: a permission goes into the policy that is there when
-// it is added, whoever has changed it meanwhile.
+// AddPermission adds to the current policy, even if other writers change the policy concurrently.
 func TestPermissionsAmongRivals(t *testing.T) {
 	const add = `{"QueueUrl":"q","Label":"mine","AWSAccountIds":["111111111111"],"Actions":["SendMessage"]}`
 	for rivals, want := range map[int]int{0: 200, 1: 200, 7: 200, 8: 403} {
@@ -55,7 +54,7 @@ func TestPermissionsAmongRivals(t *testing.T) {
 	}
 }
 
-// TestPolicyLimit: a permission that makes the policy too long is refused.
+// A permission that would make the policy too long is rejected.
 func TestPolicyLimit(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.json("CreateQueue", `{"QueueName":"q"}`)

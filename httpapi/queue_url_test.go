@@ -9,8 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestQueueURLs sends every form of a queue URL that AWS takes, and some that
-// it does not.
+// TestQueueURLs sends every form of queue URL that AWS accepts, and some that it rejects.
 func TestQueueURLs(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.json("CreateQueue", `{"QueueName":"my-queue"}`)
@@ -46,7 +45,7 @@ func TestQueueURLs(t *testing.T) {
 	}
 }
 
-// TestMintedURL looks at where the queue URL in an answer points to.
+// TestMintedURL checks the base address of the queue URLs that the server returns.
 func TestMintedURL(t *testing.T) {
 	loopback := []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	elsewhere := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
@@ -87,8 +86,7 @@ func TestMintedURL(t *testing.T) {
 	}
 }
 
-// TestMintedURLWithoutHost has requests that do not say where they were sent to:
-// the queue URL is then where they arrived.
+// If a request has no valid Host header, the returned queue URL uses the address on which the request arrived.
 func TestMintedURLWithoutHost(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	for _, head := range []string{
@@ -104,8 +102,7 @@ func TestMintedURLWithoutHost(t *testing.T) {
 	}
 }
 
-// Whoever asks for the queue of another account is refused, whether it exists or not
-// (SQS API reference, GetQueueUrl).
+// GetQueueUrl for another account's queue is denied whether or not the queue exists (SQS API reference, GetQueueUrl).
 func TestQueueURLOfAnotherAccount(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	r := e.json("GetQueueUrl", `{"QueueName":"q","QueueOwnerAWSAccountId":"111111111111"}`)

@@ -30,7 +30,7 @@ func TestQuotas(t *testing.T) {
 	for _, stranger := range []actor{forger, w.nobody, w.b} {
 		stranger.call(sqsJSON, "SendMessage", "QueueUrl", worldQueue, "MessageBody", "m")
 	}
-	w.none.call(sqsJSON, "ListQueues") // decided twice, counted once
+	w.none.call(sqsJSON, "ListQueues") // authorized twice, but counted against the quota once
 	for _, step := range []struct {
 		after   time.Duration
 		allowed int

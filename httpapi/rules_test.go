@@ -10,13 +10,13 @@ import (
 	"holdfast.internal/httpapi"
 )
 
-// try calls any action, about the queue q or the topic t of account A.
+// try calls any action on queue q or topic t of account A.
 func (a actor) try(to api, action string) response {
 	a.w.t.Helper()
 	return a.tryOn(accountA, worldTopic+":00000000-0000-4000-8000-000000000000", to, action)
 }
 
-// tryOn gives an action the parameters of all, which name things of an account.
+// tryOn calls action with the combined parameters of all actions, naming resources of the given account.
 func (a actor) tryOn(account, subscription string, to api, action string) response {
 	a.w.t.Helper()
 	queue, topic := "arn:aws:sqs:us-east-1:"+account+":q", "arn:aws:sns:us-east-1:"+account+":t"
@@ -41,7 +41,7 @@ func (a actor) tryOn(account, subscription string, to api, action string) respon
 	return a.either(to, action, strings.Join(json, ","), strings.Join(query, "&"))
 }
 
-// everyAction walks the server's own tables, so that no new action is left out.
+// everyAction iterates over the server's own action tables, so that new actions are covered automatically.
 func everyAction(yield func(api, string) bool) {
 	for _, to := range []api{sqsJSON, sqsQuery, snsQuery} {
 		for _, action := range httpapi.ActionsOf(to.service) {
@@ -52,7 +52,7 @@ func everyAction(yield func(api, string) bool) {
 	}
 }
 
-// inDenials is an action as the denials of its service spell it.
+// inDenials returns the action name as it is spelled in the service's access denied messages.
 func inDenials(to api, action string) string {
 	action = strings.TrimSuffix(action, "Batch")
 	if to == snsQuery {
@@ -61,7 +61,7 @@ func inDenials(to api, action string) string {
 	return "sqs:" + strings.ToLower(action)
 }
 
-// staysInAccount reports whether an action cannot name what another account has, or only by a token.
+// staysInAccount reports whether action cannot refer to another account's resources, except through a token.
 func staysInAccount(action string) bool {
 	return action == "ListSubscriptions" || slices.ContainsFunc(
 		[]string{"Create", "ListQueues", "ListTopics", "Confirm", "SMS", "Number", "Platform", "Endpoint"},
@@ -136,7 +136,7 @@ func TestCase38WhatOnlyTheOwnerMayDo(t *testing.T) {
 	}
 	for to, action := range everyAction {
 		if action == "DeleteTopic" {
-			continue // comes last
+			continue // tested last, because it removes the topic
 		}
 		r := w.b.tryOn(accountA, ofA, to, action)
 		if r.status >= 500 || strings.Contains(r.body, noResourceAllow) != slices.Contains(ownerOnly[to.service], action) {

@@ -25,13 +25,13 @@ func prefixing(prefix string) func(string) string {
 	return func(text string) string { return prefix + text }
 }
 
-// savedForms are what editors and spreadsheets make of a policy. One without reasons is the
-// same policy.
+// savedForms lists ways in which editors and spreadsheets alter a policy when saving it. A form with no expected
+// reasons must parse as the original policy.
 var savedForms = []struct {
 	name                     string
 	save                     func(string) string
-	filterReason, filterLine string // in the answer
-	queueReason              string // in the error
+	filterReason, filterLine string // expected in the response for a filter policy
+	queueReason              string // expected in the error for a queue policy
 }{
 	{name: "CRLF", save: replacing("\n", "\r\n")},
 	{name: "CR", save: replacing("\n", "\r")},

@@ -9,7 +9,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// attempting is the actor with the headers of an SDK, and a trace header that differs by attempt.
+// attempting returns a copy of the actor that sends an SDK's retry headers, and a different trace header on each
+// attempt.
 func (a actor) attempting(invocation, attempt string) actor {
 	a.proxy = func(r *http.Request) {
 		r.Header["amz-sdk-invocation-id"], r.Header["amz-sdk-request"] = []string{invocation}, []string{attempt}

@@ -23,7 +23,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// endpoint is a server under test, and a client of it.
+// endpoint is a server under test together with a client for it.
 type endpoint struct {
 	t      testing.TB
 	broker *stateBroker
@@ -37,13 +37,13 @@ func serve(t testing.TB, broker *stateBroker, c httpapi.Config) *endpoint {
 	return serveBroker(t, broker, broker, c)
 }
 
-// serveBroker is serve with a broker around the one that holds the state.
+// serveBroker is like serve, but serves broker, which usually wraps state.
 func serveBroker(t testing.TB, state *stateBroker, broker httpapi.Broker, c httpapi.Config) *endpoint {
 	t.Helper()
 	return serveOn(t, listen(t), state, broker, c)
 }
 
-// listen opens a port. What clients send to it before it is served waits for that.
+// listen opens a loopback port. Data that clients send before the port is served waits in the kernel's buffers.
 func listen(t testing.TB) net.Listener {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -53,7 +53,7 @@ func listen(t testing.TB) net.Listener {
 	return ln
 }
 
-// serveOn is serveBroker on a port that is open.
+// serveOn is like serveBroker, but uses an existing listener.
 func serveOn(t testing.TB, ln net.Listener, state *stateBroker, broker httpapi.Broker, c httpapi.Config) *endpoint {
 	t.Helper()
 	if c.NewID == nil {
@@ -79,10 +79,10 @@ func serveOn(t testing.TB, ln net.Listener, state *stateBroker, broker httpapi.B
 	return e
 }
 
-// response is what a client saw.
+// response is an HTTP response as the client received it.
 type response struct {
 	status int
-	header map[string]string // by lower-case name
+	header map[string]string // keyed by lower-case header name
 	body   string
 }
 
@@ -123,7 +123,7 @@ func (e *endpoint) query(body string, headers ...string) response {
 	return e.do("POST", "/", []byte(body), append([]string{"Content-Type", "application/x-www-form-urlencoded"}, headers...)...)
 }
 
-// raw sends bytes on a connection of their own and returns the answer.
+// raw sends text on a new connection and returns the response.
 func (e *endpoint) raw(text string) response {
 	e.t.Helper()
 	conn := e.dial(false)
@@ -150,7 +150,7 @@ func readResponse(t testing.TB, conn net.Conn) response {
 	return response{resp.StatusCode, header, string(body)}
 }
 
-// TestStatusLine looks at the words after the status, which people read.
+// TestStatusLine checks the human-readable reason phrase after the HTTP status code.
 func TestStatusLine(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{MaxBody: 1000})
 	for request, want := range map[string]string{
@@ -171,8 +171,7 @@ func TestStatusLine(t *testing.T) {
 	}
 }
 
-// TestUnparsedRequests looks at answers to what nobody could read: an SDK of either
-// service finds code and message in them.
+// A request that cannot be parsed as HTTP gets an error whose code and message both the SQS and the SNS SDKs can read.
 func TestUnparsedRequests(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	for request, want := range map[string]string{
@@ -194,7 +193,7 @@ func TestUnparsedRequests(t *testing.T) {
 	}
 }
 
-// errorDocument is status, code and message of an error of the client in XML.
+// errorDocument returns the status, code and message of an XML client error.
 func (r response) errorDocument(t *testing.T) string {
 	t.Helper()
 	var document struct {
@@ -210,8 +209,7 @@ func (r response) errorDocument(t *testing.T) string {
 	return fmt.Sprintf("%d %s: %s", r.status, document.Code, document.Message)
 }
 
-// TestMediaTypesInAnyCase sends names of media types and encodings as no SDK
-// writes them, and as HTTP allows.
+// TestMediaTypesInAnyCase sends media types and encodings in mixed case, which HTTP allows although no SDK does it.
 func TestMediaTypesInAnyCase(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	form := []byte("Action=CreateQueue&QueueName=q")
@@ -230,18 +228,18 @@ func TestMediaTypesInAnyCase(t *testing.T) {
 	}
 }
 
-// TestScripts runs the conversations in testdata: requests in both protocols
-// and the answers to them, to the byte. Commands:
+// TestScripts runs the scripts in testdata, which send requests in both protocols and compare the responses byte for
+// byte. The commands are:
 //
-//	json ACTION [path=/…] [header=(name,value)…]   the input is the body
-//	query [path=/…] [header=…]                      the input is the form, line breaks are left out
-//	get TARGET [header=…]
-//	advance 30s
-//	pulse
-//	base64                                          the input, in base64
+//	json ACTION [path=/…] [header=(name,value)…]   sends the input as a JSON body
+//	query [path=/…] [header=…]                     sends the input as a form, without its line breaks
+//	get TARGET [header=…]                          sends a GET request
+//	advance 30s                                    advances the clock
+//	pulse                                          ticks the state machine
+//	base64                                         prints the input in base64
 //
-// In input and output, ids and handles stand as {id:1}, {handle:1}, and those of
-// move tasks as {task:1}, numbered as they appear; the request id is {request}.
+// In input and output, the placeholders {id:1}, {handle:1} and {task:1} stand for IDs, receipt handles and move task
+// handles, numbered in order of appearance. {request} stands for the request ID.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {
 		s := &script{e: serve(t, newStateBroker(), httpapi.Config{NodeName: "n1"})}
@@ -249,10 +247,10 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// script is the state of one conversation.
+// script holds the state of one test script.
 type script struct {
 	e     *endpoint
-	names []string // pairs of what appeared and its name
+	names []string // pairs of an actual ID or handle and its placeholder
 	ids   int
 	hands int
 	tasks int
@@ -298,14 +296,14 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 	return ""
 }
 
-// tick lets the state go on with what is due.
+// tick makes the state machine process whatever is due at the current time.
 func (b *stateBroker) tick() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.state.Tick(sqs.Moment{Now: b.now, NextBody: b.next, Rules: b.settings.Rules})
 }
 
-// expand puts what appeared in the place of its names.
+// expand replaces the placeholders in text with the actual IDs and handles.
 func (s *script) expand(text string) string {
 	for i := 0; i < len(s.names); i += 2 {
 		text = strings.ReplaceAll(text, s.names[i+1], s.names[i])

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/httpapi"
 )
 
-// TestLargestMessage sends a megabyte of é, and one byte more, in both
-// protocols; as few bytes on the wire as can be, and as many.
+// TestLargestMessage sends 1 MiB of "é", and then one byte more, in both protocols. It uses both the shortest and the
+// longest wire encoding.
 func TestLargestMessage(t *testing.T) {
 	const max = 1 << 20
 	e := serve(t, newStateBroker(), httpapi.Config{})
@@ -63,16 +63,14 @@ func TestLargestMessage(t *testing.T) {
 	}
 }
 
-// TestSizes counts attributes and the limit of the queue, and that of a batch,
-// which is fixed (AWS recordings
-// test_send_message_with_updated_maximum_message_size,
-// test_send_batch_message_size,
+// TestSizes checks that attributes count toward the message size, and checks the queue's size limit and the fixed batch
+// limit (AWS recordings test_send_message_with_updated_maximum_message_size, test_send_batch_message_size,
 // test_send_message_batch_with_oversized_contents).
 func TestSizes(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.json("CreateQueue", `{"QueueName":"q","Attributes":{"MaximumMessageSize":"1024"}}`)
 	a := func(n int) string { return strings.Repeat("a", n) }
-	const attribute = `,"MessageAttributes":{"k":{"DataType":"String","StringValue":"x"}}` // 8 bytes
+	const attribute = `,"MessageAttributes":{"k":{"DataType":"String","StringValue":"x"}}` // adds 8 bytes to the message size
 	trace := func(n int) string {
 		return `,"MessageSystemAttributes":{"AWSTraceHeader":{"DataType":"String","StringValue":"` + a(n) + `"}}`
 	}
@@ -123,8 +121,8 @@ func TestRequestTooLarge(t *testing.T) {
 	}
 }
 
-// TestRefusedClientMayFinish sends all of a request that is refused before its end
-// and reads the answer then, as clients do that write first.
+// Some clients write the whole request before reading. They must get the error even if the server rejects the request
+// before its end.
 func TestRefusedClientMayFinish(t *testing.T) {
 	cert, key := certificate(t)
 	const much = 16 << 20 // more than the buffers of both sockets hold

@@ -9,7 +9,7 @@ import (
 
 const inboxARN = "arn:aws:sqs:us-east-1:" + accountB + ":inbox"
 
-// worldWithInbox has a queue of account B that lets the topic of A in.
+// worldWithInbox returns a world in which account B has a queue, inbox, that account A's topic may send to.
 func worldWithInbox(t *testing.T) *world {
 	w := newWorld(t)
 	w.b.call(sqsQuery, "CreateQueue", "QueueName", "inbox", "Attribute.1.Name", "Policy", "Attribute.1.Value", policyOf(
@@ -18,7 +18,7 @@ func worldWithInbox(t *testing.T) *world {
 	return w
 }
 
-// publishToInbox publishes, and returns the only envelope in the queue, which must be of that type.
+// publishToInbox publishes a message, and returns the only SNS envelope in the inbox queue. Its Type must equal kind.
 func (w *world) publishToInbox(kind string) (envelope map[string]string) {
 	w.t.Helper()
 	w.full.call(snsQuery, "Publish", "TopicArn", strings.Replace(worldTopic, "us-east-1", w.node.Settings().Region, 1), "Message", "m").expect(w.t, 200)

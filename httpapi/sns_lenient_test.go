@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Released programs may rely on these, and docs/aws.md lists them.
+// Applications written for earlier releases may rely on this leniency. docs/aws.md lists the cases.
 func TestSNSAcceptsSomeInputThatAWSRejects(t *testing.T) {
 	w := newWorld(t)
 	publish := func(pairs ...string) response {

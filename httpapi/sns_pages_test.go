@@ -38,7 +38,7 @@ func TestOnlyBrowsersGetPages(t *testing.T) {
 	e, token, _ := pending(t)
 	link := "/?Action=ConfirmSubscription&TopicArn=" + ordersARN + "&Token=" + token
 	wantPage(t, e.do("GET", link, nil, "Accept", "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8"), 200, "Subscription confirmed")
-	for _, accept := range []string{"*/*", "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2"} { // curl, Java
+	for _, accept := range []string{"*/*", "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2"} { // the default Accept headers of curl and Java
 		if r := e.do("GET", link, nil, "Accept", accept); !strings.Contains(r.body, "<ConfirmSubscriptionResponse") {
 			t.Errorf("%s: got %d %s, want XML", accept, r.status, r.body)
 		}

@@ -10,8 +10,7 @@ import (
 	"holdfast.internal/httpapi"
 )
 
-// TestUnenforcedPolicy: who relies on a data protection policy is told, in the log, that
-// nothing keeps it.
+// Setting a data protection policy logs a warning that the policy is not enforced.
 func TestUnenforcedPolicy(t *testing.T) {
 	var log lockedBuffer
 	e := serve(t, newStateBroker(), httpapi.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
@@ -30,8 +29,7 @@ func TestUnenforcedPolicy(t *testing.T) {
 	}
 }
 
-// TestSecureTransport: behind a proxy that is trusted, a request came as securely as the
-// proxy says.
+// Behind a trusted proxy, the protocol that the proxy reports determines whether a request counts as secure.
 func TestSecureTransport(t *testing.T) {
 	for _, c := range []struct {
 		trusted []netip.Prefix

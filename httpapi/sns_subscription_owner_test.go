@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// open disables authentication. Key IDs then select accounts, so b gets another key.
+// open disables authentication. The access key ID then selects the account, so user b gets its account ID as its key.
 func (w *world) open() {
 	w.do(raftfsm.SetSetting{Name: "access", Value: "open"})
 	w.b.key = sigv4.Credentials{ID: accountB, Secret: "any"}

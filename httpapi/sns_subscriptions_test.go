@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Story 11: what cannot be parsed is refused. Story 16: underscores are usual in containers.
+// Story 11: unparsable URLs are rejected. Story 16: host names may contain underscores, as container names often do.
 func TestSubscribeURLs(t *testing.T) {
 	e, _, _ := pending(t)
 	for endpoint, want := range map[string]string{
@@ -42,7 +42,7 @@ func TestBadSubscriptionAttributesAreNotProposed(t *testing.T) {
 	}
 }
 
-// The link works while older members hold the cluster at state version 1.
+// The unsubscribe link works while members on an older release keep the cluster at state version 1.
 func TestUnsubscribeLinkDuringUpgrade(t *testing.T) {
 	broker := newStateBroker()
 	broker.settings.Version = 1

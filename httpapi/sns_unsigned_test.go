@@ -21,7 +21,7 @@ func TestUnsignedSNSRequestsNeedOpenAccess(t *testing.T) {
 	}
 	sms := []string{"PhoneNumber", "+15555550100", "Message", "m"}
 	for _, action := range httpapi.ActionsOf("sns") {
-		if action != "ConfirmSubscription" { // the token authorizes it
+		if action != "ConfirmSubscription" { // ConfirmSubscription is authorized by its token
 			if got := w.nobody.call(snsQuery, action, parameters()...); got.status != 403 {
 				t.Errorf("%s under enforce: got %d %s, want 403", action, got.status, got.body)
 			}

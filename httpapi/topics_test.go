@@ -27,8 +27,8 @@ const (
 	hook      = "&Protocol=http&Endpoint=http://example.com/hook"
 )
 
-// pending makes a topic with a subscription that waits for its confirmation. Its
-// token and its ARN are returned.
+// pending creates a topic with a subscription that is pending confirmation, and returns the subscription's token and
+// ARN.
 func pending(t *testing.T) (e *endpoint, token, subscription string) {
 	t.Helper()
 	e = serve(t, newStateBroker(), httpapi.Config{})
@@ -42,7 +42,7 @@ func pending(t *testing.T) (e *endpoint, token, subscription string) {
 	return e, subscribed.Token.String(), subscription
 }
 
-// attribute is the value of an attribute of a subscription.
+// attribute returns the value of a subscription attribute.
 func (e *endpoint) attribute(subscription, name string) string {
 	e.t.Helper()
 	r := e.sns("Action=GetSubscriptionAttributes&SubscriptionArn=" + subscription)
@@ -51,15 +51,14 @@ func (e *endpoint) attribute(subscription, name string) string {
 	return value
 }
 
-// TestConfirmByLink (C37, C39, C40): the link in a message has neither version nor
-// signature, and the topic's name in it does not count (AWS recording
-// test_sns_confirm_subscription_wrong_token).
+// Cases C37, C39, C40: a confirmation link works without a version or signature, and the topic name in it is ignored
+// (AWS recording test_sns_confirm_subscription_wrong_token).
 func TestConfirmByLink(t *testing.T) {
 	e, token, subscription := pending(t)
 	if got := e.attribute(subscription, "PendingConfirmation"); got != "true" {
 		t.Errorf("got pending %q, want true", got)
 	}
-	for range 2 { // twice is no error
+	for range 2 { // confirming is idempotent
 		r := e.do("GET", "/?Action=ConfirmSubscription&TopicArn="+ordersARN+"-other&Token="+token, nil)
 		if r.status != 200 || !strings.Contains(r.body, subscription) {
 			t.Errorf("got %d %s", r.status, r.body)
@@ -76,8 +75,7 @@ func TestConfirmByLink(t *testing.T) {
 	}
 }
 
-// TestAuthenticatedConfirmation (C39): what was confirmed with AuthenticateOnUnsubscribe
-// cannot be confirmed or ended by a link.
+// Case C39: a subscription confirmed with AuthenticateOnUnsubscribe cannot be confirmed or deleted by an unsigned link.
 func TestAuthenticatedConfirmation(t *testing.T) {
 	e, token, subscription := pending(t)
 	r := e.sns("Action=ConfirmSubscription&AuthenticateOnUnsubscribe=true&TopicArn=" + ordersARN + "&Token=" + token)
@@ -94,8 +92,7 @@ func TestAuthenticatedConfirmation(t *testing.T) {
 	}
 }
 
-// TestOtherAccounts: a topic belongs to its account, and its policy may let others
-// in.
+// Other accounts can use a topic only if its policy allows them to.
 func TestOtherAccounts(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -123,8 +120,7 @@ func TestOtherAccounts(t *testing.T) {
 	}
 }
 
-// TestSNSFaults: what is not the client's fault, in the form of SNS, with what is
-// known of the outcome.
+// Server-side failures are returned in the SNS error format, and report whether the request may have been applied.
 func TestSNSFaults(t *testing.T) {
 	broker := newStateBroker()
 	e := serve(t, broker, httpapi.Config{})
@@ -138,7 +134,7 @@ func TestSNSFaults(t *testing.T) {
 		{cluster.ErrOutcomeUnknown, 503, "ServiceUnavailable", "unknown"},
 		{cluster.ErrOverloaded, 400, "Throttling", "not-applied"},
 		{fmt.Errorf("disk on fire"), 500, "InternalError", "unknown"},
-		{&sns.Error{Code: sns.InternalError, Reason: "x"}, 500, "InternalError", "unknown"}, // of a publish that has panicked
+		{&sns.Error{Code: sns.InternalError, Reason: "x"}, 500, "InternalError", "unknown"}, // returned when a publish panics
 	} {
 		broker.fault = c.fault
 		r := e.sns("Action=CreateTopic&Name=orders")
@@ -156,7 +152,7 @@ func TestSNSFaults(t *testing.T) {
 	}
 }
 
-// TestUnreadableSNS: a form that cannot be read is no panic, and no success.
+// A malformed form returns an error and does not cause a panic.
 func TestUnreadableSNS(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -173,8 +169,7 @@ func TestUnreadableSNS(t *testing.T) {
 	}
 }
 
-// TestSpoiltForms: who spoke to SNS is answered by SNS, whatever was wrong with the
-// request, and who spoke to SQS by SQS.
+// An error uses the format of the service that the client addressed, SNS or SQS, however malformed the request is.
 func TestSpoiltForms(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{MaxBody: 100_000})
 	const sns, sqs = `xmlns="http://sns.amazonaws.com/doc/2010-03-31/"`, `xmlns="http://queue.amazonaws.com/doc/2012-11-05/"`
@@ -211,8 +206,8 @@ func TestSpoiltForms(t *testing.T) {
 	}
 }
 
-// TestDeleteTopicOfOthers: to delete is idempotent in one's own account. In others,
-// whether there is such a topic is nobody's business.
+// DeleteTopic is idempotent in the caller's own account. For another account, it must not reveal whether the topic
+// exists.
 func TestDeleteTopicOfOthers(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -241,8 +236,7 @@ func TestDeleteTopicOfOthers(t *testing.T) {
 	}
 }
 
-// TestSubscriptionOfAnotherAccount: who made a subscription to a topic of somebody
-// else manages it, and no third account does.
+// An account that subscribes to another account's topic can manage that subscription, but a third account cannot.
 func TestSubscriptionOfAnotherAccount(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -275,7 +269,7 @@ func TestSubscriptionOfAnotherAccount(t *testing.T) {
 	}
 }
 
-// TestMaskedPassword: the password of an endpoint is told to nobody.
+// The password in an endpoint URL is masked in every response.
 func TestMaskedPassword(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -289,8 +283,7 @@ func TestMaskedPassword(t *testing.T) {
 	}
 }
 
-// TestListSubscriptionsByOwner: the list is of those who have subscribed, not of
-// those whose topic it is.
+// ListSubscriptions returns the subscriptions that the caller created, rather than those on the caller's topics.
 func TestListSubscriptionsByOwner(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -311,7 +304,7 @@ func TestListSubscriptionsByOwner(t *testing.T) {
 	}
 }
 
-// TestNoPasswordInTokens: a NextToken tells nobody the password of an endpoint.
+// A NextToken must not reveal the password in an endpoint URL.
 func TestNoPasswordInTokens(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -339,8 +332,7 @@ func TestNoPasswordInTokens(t *testing.T) {
 	}
 }
 
-// TestLongSNSParameters: what is stored has a limit, and what could not exist is
-// refused.
+// Stored parameters have length limits, and names too long to refer to a real resource are rejected.
 func TestLongSNSParameters(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -362,8 +354,7 @@ func TestLongSNSParameters(t *testing.T) {
 	}
 }
 
-// TestLongValuesInErrors: an error says what is wrong, and repeats no more than a
-// few kilobytes of it.
+// An error message states the problem, and quotes at most a few kilobytes of the invalid value.
 func TestLongValuesInErrors(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.json("CreateQueue", `{"QueueName":"q"}`)
@@ -403,7 +394,7 @@ func TestLongValuesInErrors(t *testing.T) {
 	check("handles", e.json("DeleteMessageBatch", `{"QueueUrl":"q","Entries":[{"Id":"a","ReceiptHandle":"`+long+`"}]}`), "is not a valid receipt handle.")
 	check("redrive", e.json("SetQueueAttributes", `{"QueueUrl":"q","Attributes":{"RedrivePolicy":"{\"maxReceiveCount\":\"`+long[:12_000]+`\"}"}}`), "deadLetterTargetArn")
 	check("action", e.query("Action="+long), "is not valid for this endpoint.")
-	// Sessions keep what the state has answered, so it is short there, too.
+	// Sessions store the state machine's results, so the state machine's own error must be short too.
 	set := sns.SetSubscriptionAttributes{Topic: sns.TopicKey{Account: "000000000000", Name: "orders"}}
 	set.Subscription, _ = sns.ParseSubscriptionID(arn[len(arn)-36:])
 	set.Attribute = sns.Attribute{Name: sns.FilterPolicyScope, Value: long}
@@ -412,7 +403,7 @@ func TestLongValuesInErrors(t *testing.T) {
 	}
 }
 
-// TestManySNSParameters: more of something than there can be is the client's error.
+// A request with more list or map entries than allowed gets a client error.
 func TestManySNSParameters(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	e.sns("Action=CreateTopic&Name=orders")
@@ -444,7 +435,7 @@ func TestManySNSParameters(t *testing.T) {
 	}
 }
 
-// TestEmptyTagKey: the framework of AWS refuses it.
+// An empty tag key gets the generic validation error that AWS returns.
 func TestEmptyTagKey(t *testing.T) {
 	e := serve(t, newStateBroker(), httpapi.Config{})
 	const want = "1 validation error detected: Value &apos;&apos; at &apos;tags.1.member.key&apos; failed to satisfy constraint: " +
@@ -455,8 +446,8 @@ func TestEmptyTagKey(t *testing.T) {
 	}
 }
 
-// TestConfirmBrokenARN: the topic's ARN need not be right, but an ARN of this
-// region it must be (AWS recording test_subscribe_external_http_endpoint).
+// ConfirmSubscription does not need the correct topic ARN, but does need a well-formed ARN in this region (AWS
+// recording test_subscribe_external_http_endpoint).
 func TestConfirmBrokenARN(t *testing.T) {
 	e, token, _ := pending(t)
 	for arn, rest := range map[string]string{

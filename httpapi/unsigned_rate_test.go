@@ -34,7 +34,7 @@ func TestDeniedRequestsAreLimitedByAddress(t *testing.T) {
 	from(forger, "2001:db8::3").expect(t, 403, "RequestThrottled", "from this address")
 	from(w.nobody, "2001:db8::3").expect(t, 403, "RequestThrottled", "from this address")
 	from(w.full, "2001:db8::1").expect(t, 200)
-	// Two addresses share a bucket once in 16,384 runs, so ask from a second one then.
+	// Once in 16,384 runs, two addresses share a rate limit bucket. In that case, try again from another address.
 	if from(forger, "192.0.2.1").header["x-holdfast-outcome"] != "" {
 		from(forger, "192.0.2.2").expect(t, 403, "InvalidSignature")
 	}

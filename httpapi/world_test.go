@@ -25,9 +25,9 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// world is where the conformance cases of access control play: a real node in memory that
-// enforces. Account A has the root key, the users full and none, queue q and topic t; account B
-// has user b. All but none have full access to SQS and SNS.
+// world is the fixture for the access control conformance tests: a real in-memory node that enforces policies. Account
+// A has the root key, the users "full" and "none", queue q and topic t; account B has user "b". All users except "none"
+// have full access to SQS and SNS.
 type world struct {
 	t      testing.TB
 	node   *cluster.Node
@@ -47,7 +47,7 @@ const (
 
 var fullAccess = []string{"AmazonSQSFullAccess", "AmazonSNSFullAccess"}
 
-// worldSigningKey spares each world the making of an RSA key for its first topic.
+// worldSigningKey is shared so that each world need not generate an RSA key for its first topic.
 var worldSigningKey = sync.OnceValues(func() (raftfsm.SigningKey, error) {
 	return raftfsm.NewSigningKey(iam.Time(time.Now().UnixMilli()), []string{"sns.example"})
 })
@@ -84,7 +84,7 @@ func newWorld(t testing.TB, options ...func(*cluster.Config, *httpapi.Config)) *
 	return w
 }
 
-// do carries out a command past the API port.
+// do executes a command directly on the node, bypassing the API port.
 func (w *world) do(c raftfsm.Command) {
 	w.t.Helper()
 	outcome, err := w.node.Do(w.t.Context(), c)
@@ -98,7 +98,7 @@ func (w *world) change(changes ...iam.Change) {
 	w.do(iam.Update{Changes: changes})
 }
 
-// addUser makes a user with one key, and attaches the policies of these names.
+// addUser creates a user with one access key, and attaches the named policies.
 func (w *world) addUser(account, name string, policies ...string) actor {
 	w.t.Helper()
 	key := sigv4.Credentials{ID: "AKIA" + account + strings.ToUpper(name), Secret: "secret-of-the-user-" + name}
@@ -109,7 +109,7 @@ func (w *world) addUser(account, name string, policies ...string) actor {
 	return actor{w: w, key: key}
 }
 
-// api is a service in a protocol. The JSON protocol has no version.
+// api identifies a service and a protocol. The version is empty for the JSON protocol.
 type api struct{ name, service, version string }
 
 var (
@@ -119,17 +119,17 @@ var (
 	stsQuery = api{"STS", "sts", "2011-06-15"}
 )
 
-// actor is a client that signs with the AWS SDK, or without a key not at all. A changed copy is
-// one that is set up otherwise.
+// actor is a test client that signs requests with the AWS SDK, or sends them unsigned if it has no key. To vary its
+// configuration, modify a copy.
 type actor struct {
 	w                    *world
 	key                  sigv4.Credentials
-	url, region, service string              // empty: the right one
-	skew                 time.Duration       // of its clock
-	proxy                func(*http.Request) // changes a request that has been signed
+	url, region, service string              // overrides; empty means the correct value
+	skew                 time.Duration       // offset of the client's clock
+	proxy                func(*http.Request) // modifies a request after it is signed
 }
 
-// call calls an action with pairs of names and texts.
+// call invokes action with parameters given as alternating names and values.
 func (a actor) call(to api, action string, pairs ...string) response {
 	a.w.t.Helper()
 	form, object := url.Values{}, map[string]string{}
@@ -144,7 +144,7 @@ func (a actor) call(to api, action string, pairs ...string) response {
 	return a.post(to, action, string(body))
 }
 
-// post calls an action with parameters that are encoded already.
+// post invokes action with an already encoded body.
 func (a actor) post(to api, action, body string) response {
 	a.w.t.Helper()
 	return a.w.send(a.request(to, action, body))
@@ -180,7 +180,7 @@ func (a actor) now() time.Time { return time.UnixMilli(int64(a.w.node.Now())).Ad
 
 func payloadHash(body string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(body))) }
 
-// send sends a request to the node, whichever host it names.
+// send sends r to the node, regardless of the host in its URL.
 func (w *world) send(r *http.Request) response {
 	w.t.Helper()
 	r.URL.Scheme, r.URL.Host, _ = strings.Cut(w.url, "://")
@@ -200,7 +200,7 @@ func (w *world) send(r *http.Request) response {
 	return got
 }
 
-// expect holds that the response has the status, and all the texts in its body.
+// expect checks that the response has the given status and that its body contains all the texts.
 func (r response) expect(t testing.TB, status int, texts ...string) response {
 	t.Helper()
 	ok := r.status == status

@@ -32,7 +32,7 @@ func applied(t *testing.T, s *State, changes ...Change) *State {
 	return next
 }
 
-// example has ann with a key, bob with an inline policy, and cy with an attached one.
+// example returns a state in which user ann has an access key, bob has an inline policy, and cy has an attached policy.
 func example(t *testing.T) *State {
 	t.Helper()
 	return applied(t, New(),
@@ -187,7 +187,7 @@ func randomChange(r *rand.Rand) Change {
 	return changes[r.IntN(len(changes))]
 }
 
-// grounds are all that a decision about a user can depend on.
+// grounds returns a string with everything that an authorization decision about u can depend on.
 func grounds(s *State, u *User) string {
 	text := fmt.Sprint(u.ARN(), u.Tags)
 	for _, k := range u.Keys {
@@ -199,12 +199,12 @@ func grounds(s *State, u *User) string {
 	return text
 }
 
-// TestRandomUpdates holds what readers and replicas rely on.
+// TestRandomUpdates applies random updates and checks the invariants that readers and replicas rely on.
 func TestRandomUpdates(t *testing.T) {
 	r, s := rand.New(rand.NewPCG(1, 0)), New()
 	taken, seen := map[reflect.Type]bool{}, map[string]string{}
 	for i := range 10_000 {
-		if i%200 == 0 { // or accounts would never be empty
+		if i%200 == 0 { // start over regularly, so that empty accounts are also covered
 			s, seen = New(), map[string]string{}
 		}
 		u := Update{Changes: []Change{randomChange(r), randomChange(r)}[r.IntN(2):]}

@@ -48,7 +48,7 @@ func recordedSnapshot(t *testing.T) (backup.Header, []byte) {
 	return r.Header, snapshot
 }
 
-// encrypt makes a backup on a node that cannot repair bodies.
+// encrypt returns an encrypted backup of snapshot, as made by a node that cannot repair damaged bodies.
 func encrypt(t *testing.T, h backup.Header, snapshot []byte, keys ...string) []byte {
 	t.Helper()
 	stream := backup.NewEncryptedStream(h, masterKeys(t, keys...), io.NopCloser(bytes.NewReader(snapshot)),

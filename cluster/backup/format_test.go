@@ -41,7 +41,7 @@ func verify(t *testing.T, data []byte) (backup.Contents, error) {
 	return backup.Verify(r)
 }
 
-// Backups of releases are never recorded again. A new format or state version adds one:
+// Backups recorded by a release must never be re-recorded. For a new format or state version, add a backup with:
 //
 //	go test ./internal/cli -run TestSnapshotRestore -record-backup $PWD/cluster/backup/testdata/formatF-stateS.backup
 func TestRecordedBackups(t *testing.T) {
@@ -105,7 +105,7 @@ func TestNewerBackupsAreRefused(t *testing.T) {
 	}
 }
 
-// A body that nobody can mend costs its message, and not the backup.
+// A message body that cannot be repaired loses only that message; the backup still succeeds.
 func TestDamagedBody(t *testing.T) {
 	r := open(t, recorded(t))
 	snapshot, err := io.ReadAll(r)

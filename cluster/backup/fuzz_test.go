@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// A backup that verifies has the same contents after it is encrypted anew, and an encrypted one
-// verifies only unchanged. The checksum is added here, so that mutations get past it.
+// A backup that passes verification must keep its contents when re-encrypted, and a modified encrypted backup must fail
+// verification. The test appends the checksum itself, so that mutated inputs pass the checksum check.
 func FuzzVerifyBackup(f *testing.F) {
 	const checksumSize, trailerSize = 8, 8
 	authentic := map[string]bool{}

@@ -27,7 +27,7 @@ func openAsNode(t *testing.T, dir string) error {
 	return s.Close()
 }
 
-// fuse is a context that is cancelled after it was asked so many times.
+// fuse is a context that reports cancellation after it has been checked a set number of times.
 type fuse struct {
 	context.Context
 	left int

@@ -17,7 +17,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// runSchedule is one life of a node that saves data every hour and keeps two.
+// runSchedule runs, for the duration life, a schedule that saves data every hour and keeps two backups.
 func runSchedule(t *testing.T, dir string, data []byte, reserve int64, life time.Duration) backup.Status {
 	s := &backup.Schedule{
 		Dir: dir, Every: time.Hour, Keep: 2, Node: "n1", ClusterID: func() string { return "0123abcd-ef" },
@@ -31,7 +31,7 @@ func runSchedule(t *testing.T, dir string, data []byte, reserve int64, life time
 }
 
 func TestSchedule(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { // from midnight of 1 January 2000
+	synctest.Test(t, func(t *testing.T) { // virtual time starts at midnight on 1 January 2000
 		good, dir := recorded(t), t.TempDir()
 		foreign := []string{
 			"19990101T000000Z.backup",

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// fakeTime is a wall clock and an elapsed clock that a test moves.
+// fakeTime provides a wall clock and an elapsed-time clock that the test advances manually.
 type fakeTime struct {
 	wall time.Time
 	run  time.Duration
@@ -18,7 +18,7 @@ func newFakeTime() *fakeTime {
 	return &fakeTime{wall: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), run: 5 * time.Hour}
 }
 
-// pass lets both clocks run for d in steps of 100 ms, and reads c at each.
+// pass advances both clocks by d in steps of 100 ms, and checks at each step that c does not go backward.
 func (f *fakeTime) pass(t *testing.T, c *Clock, d time.Duration) {
 	t.Helper()
 	const step = 100 * time.Millisecond
@@ -44,7 +44,7 @@ func TestClockFollowsWallStepsByRate(t *testing.T) {
 		name string
 		step time.Duration
 		pass time.Duration
-		want time.Duration // how far cluster time ran meanwhile
+		want time.Duration // expected advance of cluster time
 	}{
 		{name: "no step", step: 0, pass: time.Hour, want: time.Hour},
 		{name: "back by an hour", step: -time.Hour, pass: 100 * time.Second, want: 100*time.Second - 50*time.Millisecond},
@@ -72,7 +72,7 @@ func TestClockStepsOnlyForGapThatLasts(t *testing.T) {
 	f := newFakeTime()
 	c := f.clock()
 	c.Lead(0, 0, 1)
-	for range 5 { // a wall clock that flaps is not to be trusted
+	for range 5 { // a wall clock that jumps back and forth must be ignored
 		f.wall = f.wall.Add(time.Hour)
 		f.pass(t, c, 8*time.Second)
 		f.wall = f.wall.Add(-time.Hour)
@@ -83,7 +83,7 @@ func TestClockStepsOnlyForGapThatLasts(t *testing.T) {
 	}
 }
 
-// A step takes in what lasted, not where the wall went at the last moment.
+// Cluster time steps by the wall clock offset that persisted, and ignores a larger jump at the last moment.
 func TestClockStepsByTheSmallestGap(t *testing.T) {
 	f := newFakeTime()
 	c := f.clock()
@@ -104,7 +104,7 @@ func TestClockNeverGoesBack(t *testing.T) {
 	c.Lead(0, 0, 1)
 	f.pass(t, c, time.Second)
 	before := c.Now()
-	f.run -= time.Hour // no clock should do that
+	f.run -= time.Hour // a faulty elapsed-time clock runs backward
 	if now := c.Now(); now < before {
 		t.Errorf("went back by %v with its source", before.Sub(now))
 	}
@@ -115,7 +115,7 @@ func TestClockAfterPause(t *testing.T) {
 	c := f.clock()
 	c.Lead(0, 0, 1)
 	begin := c.Now()
-	f.wall, f.run = f.wall.Add(time.Hour), f.run+time.Hour // suspended: nobody reads it
+	f.wall, f.run = f.wall.Add(time.Hour), f.run+time.Hour // the machine is suspended, so the clock is not read for an hour
 	f.pass(t, c, time.Second)
 	if got, want := c.Now().Sub(begin), time.Hour+time.Second; got < want-2*time.Millisecond || got > want+2*time.Millisecond {
 		t.Errorf("cluster time ran %v, want %v", got, want)
@@ -164,7 +164,7 @@ func TestSteadyClockFollowsBootTime(t *testing.T) {
 		if now < last {
 			t.Fatalf("went back from %v to %v", last, now)
 		}
-		const slack = time.Second // a busy machine may take its time between two readings
+		const slack = time.Second // allows for a delay between two readings on a busy machine
 		if now < before-slack || now > after {
 			t.Fatalf("got %v, want %v to %v", now, before, after)
 		}
@@ -175,14 +175,14 @@ func TestSteadyClockFollowsBootTime(t *testing.T) {
 func TestSteadyClockAfterSuspension(t *testing.T) {
 	c := NewSteady()
 	now := c.Elapsed()
-	c.ahead.Add(-int64(time.Hour)) // as if CLOCK_BOOTTIME had gained an hour since
+	c.ahead.Add(-int64(time.Hour)) // simulates CLOCK_BOOTTIME gaining an hour since the last reading
 	time.Sleep(2 * steadyEvery)
 	if got := c.Elapsed(); got < now {
 		t.Errorf("an hour of suspension is missing: got %v after %v", got, now)
 	}
 }
 
-// BenchmarkClock is one reading of cluster time.
+// BenchmarkClock measures one reading of cluster time.
 func BenchmarkClock(b *testing.B) {
 	c := New(time.Now, NewSteady().Elapsed, 1, slog.New(slog.DiscardHandler))
 	for b.Loop() {

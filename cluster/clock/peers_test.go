@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// switchLeaders has every node lead in turn, some times.
+// switchLeaders makes each node the leader in turn, for the given number of rounds.
 func (s *clockSim) switchLeaders(times int) {
 	for range times {
 		for _, m := range s.nodes {
@@ -29,7 +29,7 @@ func TestClusterTimeGoesOnFromLeaderToLeader(t *testing.T) {
 	s.expect(50 * time.Millisecond)
 }
 
-// One wall clock is wrong by an hour from some moment on: nobody notices.
+// Cluster time is unaffected when one node's wall clock jumps by an hour.
 func TestClusterTimeWithOneWrongWall(t *testing.T) {
 	for i := range 3 {
 		for _, step := range []time.Duration{time.Hour, -time.Hour} {
@@ -48,8 +48,8 @@ func TestClusterTimeWithOneWrongWall(t *testing.T) {
 	}
 }
 
-// The wall of one node is wrong, and another node is down: time follows the
-// lower of the walls that are left, slowly.
+// With one wall clock wrong and another node down, cluster time slowly follows the earlier of the two remaining wall
+// clocks.
 func TestClusterTimeWithOneWrongWallAndOneNodeDown(t *testing.T) {
 	for _, step := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(step.String(), func(t *testing.T) {
@@ -69,8 +69,8 @@ func TestClusterTimeWithOneWrongWallAndOneNodeDown(t *testing.T) {
 	}
 }
 
-// All clocks of one node run at a wrong rate, and it leads from time to time. It
-// takes the others two spans to be sure.
+// Both clocks of one node run at the wrong rate, and that node is sometimes the leader. The other nodes need two
+// measurement periods (paceSpan) to confirm the drift.
 func TestClusterTimeWithOneWrongRate(t *testing.T) {
 	for i := range 3 {
 		for _, ppm := range []int64{100_000, -100_000} {
@@ -93,8 +93,8 @@ func TestClusterTimeWithOneWrongRate(t *testing.T) {
 	}
 }
 
-// A machine is suspended while it leads, and leads again when it is back. Its
-// clocks count the time, or not.
+// The leader's machine is suspended, and becomes leader again on resuming. The test covers clocks that count the
+// suspended time and clocks that do not.
 func TestClusterTimeAfterAPausedMachine(t *testing.T) {
 	for _, counts := range []bool{true, false} {
 		t.Run(fmt.Sprintf("its clocks count: %t", counts), func(t *testing.T) {
@@ -113,9 +113,9 @@ func TestClusterTimeAfterAPausedMachine(t *testing.T) {
 					m.frozen = false
 					m.wall.setRate(0)
 					m.elapsed.setRate(0)
-					s.elect(m) // at once
+					s.elect(m) // re-elected immediately after resuming
 					s.pass(5 * time.Second)
-					m.wall.step(s.real - m.wall.read()) // NTP comes back
+					m.wall.step(s.real - m.wall.read()) // NTP corrects the wall clock
 				}
 			}
 			s.expect(50 * time.Millisecond)
@@ -123,7 +123,7 @@ func TestClusterTimeAfterAPausedMachine(t *testing.T) {
 	}
 }
 
-// A node that nobody reached for a while, and that led before, has no say.
+// A former leader that was isolated for a while must not impose its time on the cluster.
 func TestClusterTimeAfterAnIsolatedLeader(t *testing.T) {
 	s := newClockSim(t, 6)
 	s.elect(s.nodes[0])
@@ -137,18 +137,18 @@ func TestClusterTimeAfterAnIsolatedLeader(t *testing.T) {
 		t.Errorf("the isolated leader is %v ahead", ahead)
 	}
 	for _, m := range s.nodes[1:] {
-		m.wall.step(-time.Minute) // so that time runs slower without it
+		m.wall.step(-time.Minute) // slows cluster time while the former leader is isolated
 	}
 	s.pass(20 * time.Minute)
 	isolated.cut, s.nodes[1].cut = false, true
-	s.promote(isolated) // before it has heard anything
+	s.promote(isolated) // becomes leader without having caught up with its peers
 	s.pass(time.Minute)
 	s.expect(time.Second)
 }
 
-// All machines stand still for ten minutes, their clocks too, and the walls are
-// set right afterwards: one step, when they agree for ten seconds. Windows that
-// begin in between end early: nobody can know better.
+// All machines and their clocks freeze for ten minutes, and the wall clocks are then corrected. Cluster time steps
+// forward once, after the wall clocks have agreed for ten seconds. Timeouts that start before the step unavoidably
+// expire early.
 func TestClusterTimeStepsAfterAllMachinesPaused(t *testing.T) {
 	s := newClockSim(t, 7)
 	s.elect(s.nodes[0])
@@ -189,11 +189,11 @@ func TestClusterTimeStepsAfterAllMachinesPaused(t *testing.T) {
 	s.quiet = false
 	s.switchLeaders(2)
 	s.steps--
-	s.late = 0 // nobody was there
+	s.late = 0 // late expiries are excused, because all machines were frozen
 	s.expect(100 * time.Millisecond)
 }
 
-// Walls that a majority sets back are followed slowly.
+// When a majority of the wall clocks is set back, cluster time slows down instead of stepping back.
 func TestClusterTimeNeverStepsBack(t *testing.T) {
 	s := newClockSim(t, 8)
 	s.elect(s.nodes[0])
@@ -205,7 +205,7 @@ func TestClusterTimeNeverStepsBack(t *testing.T) {
 	s.expect(1500 * time.Millisecond)
 }
 
-// All processes end. At the cold start one of the walls is wrong.
+// All nodes restart at once, and one of the wall clocks is then wrong.
 func TestClusterTimeAtAColdStart(t *testing.T) {
 	for i := testenv.Size(t, 2, 0, 0); i < 3; i++ { // the last node becomes the leader
 		for _, step := range []time.Duration{2 * time.Hour, -2 * time.Hour} {
@@ -222,9 +222,9 @@ func TestClusterTimeAtAColdStart(t *testing.T) {
 				s.pass(time.Second)
 				s.elect(s.nodes[2])
 				s.steps = 0
-				s.late = 0 // they were due meanwhile
+				s.late = 0 // ignore timeouts that came due during the downtime
 				s.switchLeaders(2)
-				s.steps = max(0, s.steps-1) // over the time that they were down
+				s.steps = max(0, s.steps-1) // allow one forward step, which covers the downtime
 				s.expect(100 * time.Millisecond)
 				if !strings.Contains(s.log.String(), "jumped forward after a full restart") {
 					t.Errorf("not logged: %s", s.log.String())
@@ -234,8 +234,8 @@ func TestClusterTimeAtAColdStart(t *testing.T) {
 	}
 }
 
-// All processes end again and again, and answers take their time. A change of leaders
-// costs the delay of an answer, and no window ends early for that.
+// All nodes restart repeatedly, on a slow network. Each leader change loses the latency of one response, which must not
+// make any timeout expire early.
 func TestClusterTimeOverManyColdStarts(t *testing.T) {
 	s := newClockSim(t, 13)
 	s.trip = 100 * time.Millisecond
@@ -247,7 +247,7 @@ func TestClusterTimeOverManyColdStarts(t *testing.T) {
 	s.expect(time.Second)
 }
 
-// restartAll changes the leader, ends all processes, and has one of them lead.
+// restartAll changes the leader, restarts all nodes, and elects a new leader.
 func (s *clockSim) restartAll() {
 	s.pass(time.Duration(s.random.Int64N(int64(20 * time.Second))))
 	s.elect(s.nodes[s.random.IntN(3)])
@@ -261,15 +261,14 @@ func (s *clockSim) restartAll() {
 	s.pass(time.Second)
 }
 
-// After a start of all nodes the first leader, whose wall is wrong by an hour, asks the
-// others until one has told it what time it is; but not for ever, nor if it has an
-// estimate to go on from.
+// After a full restart, the first leader (whose wall clock is an hour off) polls its peers until one reports the time.
+// The polling has a time limit, and is cut short if the node already has an estimate from an earlier leader.
 func TestFirstLeaderConsultsTheOthers(t *testing.T) {
 	for _, test := range []struct {
 		name   string
-		hears  int // the question that is answered; 0: none
+		hears  int // number of the poll that gets a response; 0 means none does
 		leader bool
-		asks   int // at least
+		asks   int // minimum number of polls
 		took   time.Duration
 		ahead  time.Duration
 	}{
@@ -311,7 +310,7 @@ func TestFirstLeaderConsultsTheOthers(t *testing.T) {
 	}
 }
 
-// One process that lives on knows better than all walls.
+// If one process survives a restart of the others, its estimate of cluster time overrides all wall clocks.
 func TestClusterTimeWithOneProcessThatLivesOn(t *testing.T) {
 	for lives := range 3 {
 		t.Run(fmt.Sprint("n", lives+1), func(t *testing.T) {
@@ -336,7 +335,7 @@ func TestClusterTimeWithOneProcessThatLivesOn(t *testing.T) {
 	}
 }
 
-// What a leader says that another one has replaced is not listened to.
+// Clock readings from a deposed leader are ignored.
 func TestClockFollowsTheLatestTermOnly(t *testing.T) {
 	s := newClockSim(t, 11)
 	c := s.nodes[0].clock
@@ -366,7 +365,7 @@ func TestClockFollowsTheLatestTermOnly(t *testing.T) {
 	}
 }
 
-// Answers that take long make an estimate neither early nor later than it was.
+// Slow responses do not shift a node's existing estimate of cluster time in either direction.
 func TestClusterTimeOverSlowConnections(t *testing.T) {
 	s := newClockSim(t, 12)
 	s.elect(s.nodes[0])
@@ -374,7 +373,7 @@ func TestClusterTimeOverSlowConnections(t *testing.T) {
 	s.trip = time.Second
 	s.pass(time.Minute)
 	for range 20 {
-		s.nodes[2].start() // it has to take what it gets
+		s.nodes[2].start() // a restarted node has no estimate, so it must accept a delayed one
 		s.pass(time.Second)
 		if late := s.state.Sub(s.nodes[1].clock.Now()); late < -entryEvery || late > 10*time.Millisecond {
 			t.Errorf("n2 is %v late", late)
@@ -396,7 +395,7 @@ func TestClusterTimeOverSlowConnections(t *testing.T) {
 	s.expect(100 * time.Millisecond)
 }
 
-// Everything at once, one node at a time.
+// The test mixes all kinds of faults, but injects them into one node at a time.
 func TestClusterTimeUnderRandomFaults(t *testing.T) {
 	seeds := testenv.Size[uint64](t, 3, 12, 12)
 	for seed := range seeds {
@@ -432,7 +431,7 @@ func (s *clockSim) index(m *simMachine) int {
 	return -1
 }
 
-// fault breaks something of m, and returns how to heal it.
+// fault injects a random fault into m, and returns a function that removes the fault.
 func (s *clockSim) fault(m *simMachine) (heal func()) {
 	switch s.random.IntN(5) {
 	case 0:

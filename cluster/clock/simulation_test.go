@@ -12,42 +12,42 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// clockSim runs the clocks of a cluster in virtual time, with pings between them,
-// and holds what its leaders stamp against real time.
+// clockSim simulates the clocks of a cluster and the pings between its nodes in virtual time, and compares the leaders'
+// timestamps with real time.
 type clockSim struct {
 	t      *testing.T
 	random *rand.Rand
 	log    strings.Builder
-	trip   time.Duration // the longest time that a packet takes
+	trip   time.Duration // maximum one-way network delay
 
 	real   time.Duration // real time since epoch
 	events simEvents
 	nodes  []*simMachine
-	leader *simMachine // nil: none
+	leader *simMachine // nil if there is no leader
 	term   uint64
 
-	state      sqs.Time      // time of the last entry that was applied
-	lag        time.Duration // that the last leader noted
-	stampedAt  time.Duration // when that was, in real time
-	leaderless time.Duration // in all
-	quiet      bool          // no windows begin
+	state      sqs.Time      // timestamp of the last applied entry
+	lag        time.Duration // Clock.Lag as recorded by the last leader
+	stampedAt  time.Duration // real time at which the last entry was stamped
+	leaderless time.Duration // total time without a working leader
+	quiet      bool          // if set, no new windows start
 	windows    []simWindow
-	early      time.Duration // the most that a window ended early
-	late       time.Duration // the most that a window was late, beyond what is promised
-	steps      int           // forward by more than a second beyond real time
+	early      time.Duration // largest amount by which a window ended early
+	late       time.Duration // largest amount by which a window overran its promised bound
+	steps      int           // number of forward jumps that outran real time by over a second
 }
 
-// entryEvery is the time from entry to entry.
+// entryEvery is the interval between simulated log entries.
 const entryEvery = 50 * time.Millisecond
 
 var simEpoch = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// simWindow is a lease or the like of some length.
+// simWindow is a timed interval, such as a visibility timeout.
 type simWindow struct {
 	length     time.Duration
-	began      time.Duration // real time
+	began      time.Duration // start of the window, in real time
 	end        sqs.Time
-	leaderless time.Duration // in all until it began
+	leaderless time.Duration // value of clockSim.leaderless when the window began
 }
 
 type simEvent struct {
@@ -67,13 +67,12 @@ func (e *simEvents) Pop() any {
 	return last
 }
 
-// simClock is one clock of a machine, that may be set, run at a wrong rate, and
-// stop.
+// simClock is one of a machine's clocks. It can be set, run at the wrong rate, or stopped.
 type simClock struct {
 	sim  *clockSim
 	base time.Duration
-	from time.Duration // real time
-	ppm  int64         // -1,000,000 is a clock that stands still
+	from time.Duration // real time at which the clock read base
+	ppm  int64         // rate error in parts per million; -1,000,000 stops the clock
 }
 
 func (c *simClock) read() time.Duration {
@@ -86,16 +85,16 @@ func (c *simClock) step(d time.Duration) { c.base += d }
 
 const stopped = -1_000_000
 
-// simMachine is a node: it pings the others while it runs.
+// simMachine is a simulated node, which pings its peers while it runs.
 type simMachine struct {
 	sim     *clockSim
 	name    string
 	wall    simClock
 	elapsed simClock
 	clock   *Clock
-	frozen  bool // nothing of it runs
-	cut     bool // nobody can be reached
-	life    int  // of its process
+	frozen  bool // the machine is suspended
+	cut     bool // the machine is cut off from the network
+	life    int  // incremented each time the process starts
 }
 
 func newClockSim(t *testing.T, seed uint64) *clockSim {
@@ -112,7 +111,7 @@ func newClockSim(t *testing.T, seed uint64) *clockSim {
 	return s
 }
 
-// start begins a new life of the process, which knows nothing.
+// start starts or restarts the node's process with a fresh Clock.
 func (m *simMachine) start() {
 	m.life++
 	life := m.life
@@ -128,14 +127,14 @@ func (m *simMachine) start() {
 			m.ping(peer)
 		}
 		if !m.frozen {
-			m.clock.Now() // as the watchdog does
+			m.clock.Now() // the real watchdog also reads the clock periodically
 		}
 		m.sim.after(250*time.Millisecond, beat)
 	}
 	m.sim.after(time.Duration(m.sim.random.Int64N(int64(250*time.Millisecond))), beat)
 }
 
-// ping asks a peer what time it is.
+// ping requests a clock reading from peer.
 func (m *simMachine) ping(peer *simMachine) {
 	s := m.sim
 	if peer == m || !m.reaches(peer) {
@@ -172,7 +171,7 @@ func (s *clockSim) every(d time.Duration, run func()) {
 	})
 }
 
-// pass lets d of real time pass.
+// pass advances the simulation's real time by d, running the events that come due.
 func (s *clockSim) pass(d time.Duration) {
 	end := s.real + d
 	for len(s.events) > 0 && s.events[0].at <= end {
@@ -183,14 +182,14 @@ func (s *clockSim) pass(d time.Duration) {
 	s.real = end
 }
 
-// elect makes m the leader, after a second without one.
+// elect makes m the leader after one leaderless second.
 func (s *clockSim) elect(m *simMachine) {
 	s.leader = nil
 	s.pass(time.Second)
 	s.promote(m)
 }
 
-// promote makes m the leader: it asks its peers first.
+// promote makes m the leader after it has pinged its peers.
 func (s *clockSim) promote(m *simMachine) {
 	for _, peer := range s.nodes {
 		m.ping(peer)
@@ -202,7 +201,7 @@ func (s *clockSim) promote(m *simMachine) {
 	s.leader = m
 }
 
-// lead is the work of the leader: an entry, which may begin a window.
+// lead has the leader stamp one log entry, which may start a new window.
 func (s *clockSim) lead() {
 	m := s.leader
 	if m == nil || m.frozen || m.cut {
@@ -225,7 +224,7 @@ func (s *clockSim) lead() {
 	}
 }
 
-// expire ends the windows whose time has come.
+// expire removes the windows that have ended, and records how early or late they were.
 func (s *clockSim) expire() {
 	kept := s.windows[:0]
 	for _, w := range s.windows {
@@ -234,20 +233,19 @@ func (s *clockSim) expire() {
 			continue
 		}
 		took := s.real - w.began
-		s.early = max(s.early, w.length-took+s.state.Sub(w.end)) // entries come now and then
+		s.early = max(s.early, w.length-took+s.state.Sub(w.end)) // corrects for the gap between log entries
 		promised := w.length + w.length/500 + time.Second + s.leaderless - w.leaderless
 		s.late = max(s.late, took-promised)
 	}
 	s.windows = kept
 }
 
-// off is how far cluster time is ahead of real time.
+// off returns how far cluster time is ahead of real time.
 func (s *clockSim) off() time.Duration {
 	return s.state.Sub(sqs.Time(simEpoch.Add(s.real).UnixMilli()))
 }
 
-// expect checks that no window ended early, or later than is promised, and that
-// cluster time is as far from real time as it may be.
+// expect checks that no window ended early or later than promised, and that cluster time is within off of real time.
 func (s *clockSim) expect(off time.Duration) {
 	s.t.Helper()
 	if s.early > 0 {

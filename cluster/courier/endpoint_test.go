@@ -61,8 +61,8 @@ func TestReportsArePacked(t *testing.T) {
 	})
 }
 
-// checkPrompt checks that a hook got all messages from the first on, each within 20 ms; they
-// were published in equal bursts.
+// checkPrompt checks that h received every published message within 20 ms. The messages must have been published in
+// equal bursts at a fixed interval.
 func checkPrompt(t *testing.T, l *leader, h *hook, began time.Time, burst int, every time.Duration) {
 	t.Helper()
 	posts := h.record()
@@ -95,8 +95,8 @@ func TestHangingEndpointsStarveNobody(t *testing.T) {
 	}
 }
 
-// TestDeadEndpoint publishes to a dead and a healthy endpoint; in the long form 1,000 a
-// second for an hour. No publish is refused, and jobs do not pile up.
+// TestDeadEndpoint publishes to a dead and a healthy endpoint (in a long run, 1,000 messages per second for an hour).
+// No publish may be rejected, and pending deliveries must not pile up.
 func TestDeadEndpoint(t *testing.T) {
 	const burst, schedule = 10, 133 * time.Second
 	every, length := 500*time.Millisecond, 5*time.Minute

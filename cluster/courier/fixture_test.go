@@ -41,13 +41,13 @@ type leader struct {
 	t         *testing.T
 	machine   *raftfsm.Machine
 	leaseless atomic.Bool
-	unsure    atomic.Bool // proposals are applied, and answered with an error
+	unsure    atomic.Bool // if set, proposals are applied but return an error
 	reports   atomic.Int64
-	hooks     sync.Map // by URL
+	hooks     sync.Map // maps an endpoint URL to its *hook
 	published int
 	stop      func()
 
-	mu sync.Mutex // of the log
+	mu sync.Mutex // serializes the application of log entries
 }
 
 func withLeader(t *testing.T, test func(t *testing.T, l *leader)) {
@@ -89,7 +89,7 @@ func (l *leader) propose(_ context.Context, c raftfsm.Command) (raftfsm.Outcome,
 	return outcome, nil
 }
 
-// do applies a command that must not be refused.
+// do applies a command, and fails the test if the command is rejected.
 func (l *leader) do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
 	command, err := raftfsm.AppendCommand(nil, c, bodies)
 	if err != nil {
@@ -98,7 +98,7 @@ func (l *leader) do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
 	return l.apply(command)
 }
 
-// apply applies an entry of commands, and returns the outcome of the first.
+// apply applies the commands as one log entry, and returns the outcome of the first command.
 func (l *leader) apply(commands ...[]byte) raftfsm.Outcome {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -124,7 +124,7 @@ func (l *leader) publish(n int) {
 	}
 }
 
-// dead returns the messages in the dead-letter queue, in its order.
+// dead returns the numbers of the messages in the dead-letter queue, in queue order.
 func (l *leader) dead() (messages []int) {
 	l.machine.View(func(v raftfsm.View) {
 		page, _ := v.Queues().Peek(deadLetters, now(), sqs.AnyState, 0, 1<<20)
@@ -140,7 +140,7 @@ func (l *leader) census() (c sns.JobCensus) {
 	return c
 }
 
-// response is how a hook treats a request. Status 0 is no answer.
+// response describes how a hook responds to a request. Status 0 means that it never responds.
 type response struct {
 	status int
 	after  time.Duration
@@ -152,7 +152,7 @@ var (
 	hangs   = response{0, timeout}
 )
 
-// post is a notification as a hook saw it.
+// post records one notification that a hook received.
 type post struct {
 	message int
 	id      string
@@ -160,7 +160,7 @@ type post struct {
 	status  int
 }
 
-// hook is an endpoint with its own record.
+// hook is a fake endpoint that records the notifications it receives.
 type hook struct {
 	key sns.SubscriptionKey
 
@@ -170,13 +170,13 @@ type hook struct {
 	running, peak int
 }
 
-// subscribe makes a raw HTTP subscription with the dead-letter queue, and confirms it.
+// subscribe creates and confirms an HTTP subscription with raw delivery and a dead-letter queue.
 func (l *leader) subscribe(path string, a response, policy string) *hook {
 	return l.subscribeTo(sns.HTTP, "http://127.0.0.1/"+path, a,
 		sns.Attribute{Name: sns.RawMessageDelivery, Value: "true"}, sns.Attribute{Name: sns.DeliveryPolicy, Value: policy})
 }
 
-// subscribeTo makes a subscription of any protocol with the dead-letter queue, and confirms it.
+// subscribeTo creates and confirms a subscription with the given protocol and a dead-letter queue.
 func (l *leader) subscribeTo(p sns.Protocol, endpoint string, a response, attributes ...sns.Attribute) *hook {
 	h, id := &hook{key: sns.SubscriptionKey{Topic: topic}, response: a}, sha256.Sum256([]byte(endpoint))
 	copy(h.key.ID[:], id[:])
@@ -233,7 +233,7 @@ func (h *hook) record() []post {
 	return slices.Clone(h.posts)
 }
 
-// takePeak returns the most requests that ran at a time since the last call.
+// takePeak returns the highest number of concurrent requests since the previous call.
 func (h *hook) takePeak() (peak int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -16,7 +16,7 @@ const (
 
 func (l *leader) set(name, value string) { l.do(raftfsm.SetSetting{Name: name, Value: value}) }
 
-// count is the number of posts that were answered with a status.
+// count returns the number of posts to which h responded with the given status.
 func (h *hook) count(status int) (n int) {
 	for _, p := range h.record() {
 		if p.status == status {
@@ -46,8 +46,8 @@ func TestFailingNeighboursDoNotHoldBackASubscription(t *testing.T) {
 	}
 }
 
-// The subscription's own breaker opens, and then it waits for its turn among so many others
-// that a single wait outlasts its schedule.
+// The subscription's circuit breaker opens. The subscription then competes with so many others for a shared limit that
+// a single wait lasts longer than its whole retry schedule.
 func TestWaitingForASharedLimitUsesNoRetries(t *testing.T) {
 	for _, tt := range []struct {
 		limit, path string
@@ -63,7 +63,7 @@ func TestWaitingForASharedLimitUsesNoRetries(t *testing.T) {
 			l.publish(1)
 			time.Sleep(4 * time.Minute)
 			l.stop()
-			l.start() // the next leader does not know how long it has waited
+			l.start() // the new leader does not know how long the subscription has waited
 			time.Sleep(3 * time.Minute)
 			h.set(accepts)
 			time.Sleep(5 * time.Minute)
@@ -82,11 +82,11 @@ func TestWaitingForASharedLimitUsesNoRetries(t *testing.T) {
 	}
 }
 
-// Waiting postpones deadlines by no more than it lasted, so dead subscriptions that compete
-// for a limit do not fill the cluster with pending deliveries.
+// Waiting for a shared limit extends a delivery's deadline by at most the time waited, so dead subscriptions that
+// compete for the limit do not fill the cluster with pending deliveries.
 func TestBacklogOfCompetingDeadSubscriptionsIsBounded(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
-		const subscriptions, every = 32, 5 * time.Second // twice the endpoint's limit for them
+		const subscriptions, every = 32, 5 * time.Second // twice the endpoint's limit for failing subscriptions
 		for i := range subscriptions {
 			l.subscribe(fmt.Sprint("h?", i), hangs, "")
 		}

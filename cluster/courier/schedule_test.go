@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// checkDelays compares the posts of one message with the delays of its schedule.
+// checkDelays checks that the delivery attempts for one message are spaced by the given retry delays.
 func checkDelays(t *testing.T, posts []post, took time.Duration, delays []time.Duration) {
 	t.Helper()
 	equal(t, "posts", len(posts), len(delays)+1)
@@ -20,7 +20,7 @@ func checkDelays(t *testing.T, posts []post, took time.Duration, delays []time.D
 	}
 }
 
-// Story 17: a handler that never answers gets four of each.
+// Story 17: an endpoint that never responds gets four attempts for each message.
 func TestEndpointNeverResponds(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		h := l.subscribe("h", hangs, "")
@@ -35,7 +35,7 @@ func TestEndpointNeverResponds(t *testing.T) {
 	})
 }
 
-// Story 25: 100 retries come in the order of their phases, though the breaker is open.
+// Story 25: 100 retries follow the phases of the retry policy, even though the circuit breaker is open.
 func TestHundredRetries(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		h := l.subscribe("h", fails, `{"healthyRetryPolicy":{"minDelayTarget":5,"maxDelayTarget":30,"numRetries":100,`+
@@ -51,7 +51,7 @@ func TestHundredRetries(t *testing.T) {
 	})
 }
 
-// Story 26: a throttle spreads messages out, beyond their schedule, and fails none.
+// Story 26: a throttle policy may delay messages beyond their retry schedule, but no delivery fails because of it.
 func TestThrottle(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		h := l.subscribe("h", accepts, `{"throttlePolicy":{"maxReceivesPerSecond":1}}`)
@@ -69,7 +69,8 @@ func TestThrottle(t *testing.T) {
 	})
 }
 
-// Story 28: after a day the last minutes arrive, the rest are dead letters, and none is both.
+// Story 28: when an endpoint recovers after a day, it receives the messages of the last few minutes. Older messages are
+// in the dead-letter queue, and no message is both delivered and dead-lettered.
 func TestEndpointReturnsAfterADay(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		h := l.subscribe("h", hangs, "")
@@ -99,7 +100,7 @@ func TestEndpointReturnsAfterADay(t *testing.T) {
 	})
 }
 
-// Story 34: after Unsubscribe there is no post and no dead letter.
+// Story 34: after Unsubscribe, pending messages are neither delivered nor moved to the dead-letter queue.
 func TestUnsubscribeWhileRetriesWait(t *testing.T) {
 	withLeader(t, func(t *testing.T, l *leader) {
 		h := l.subscribe("h", fails, "")

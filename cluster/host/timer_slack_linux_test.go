@@ -26,7 +26,7 @@ func TestRelaxTimers(t *testing.T) {
 	} {
 		runtime.GOMAXPROCS(test.cpus)
 		_, _, errno := syscall.AllThreadsSyscall(unix.SYS_PRCTL, unix.PR_SET_TIMERSLACK, uintptr(test.given), 0)
-		if errno == syscall.ENOTSUP { // with cgo, as under the race detector
+		if errno == syscall.ENOTSUP { // unsupported when cgo is in use, as under the race detector
 			test.want = slackOfAnotherThread(t)
 		}
 		RelaxTimers()
@@ -36,7 +36,7 @@ func TestRelaxTimers(t *testing.T) {
 	}
 }
 
-// Without its check, RelaxTimers never returns here, and only a kill ends the process.
+// If RelaxTimers did not check whether signals can be queued, it would hang here until the process is killed.
 func TestRelaxTimersReturnsIfSignalsCannotBeQueued(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
@@ -62,7 +62,7 @@ func TestRelaxTimersReturnsIfSignalsCannotBeQueued(t *testing.T) {
 	}
 }
 
-// slackOfAnotherThread must be called with the thread locked.
+// slackOfAnotherThread returns the timer slack of another thread. The caller must be locked to its OS thread.
 func slackOfAnotherThread(t *testing.T) time.Duration {
 	t.Helper()
 	slack := make(chan time.Duration)

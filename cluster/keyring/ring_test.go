@@ -36,7 +36,7 @@ func TestParse(t *testing.T) {
 	for text, want := range map[string]string{
 		" \n":                "the file contains no key",
 		oldKey + "\nhunter2": "line 2: a master key must be 32 bytes, encoded in base64",
-		oldKey[:32]:          "line 1: a master key must be 32 bytes, encoded in base64", // would do for AES-192
+		oldKey[:32]:          "line 1: a master key must be 32 bytes, encoded in base64", // 24 bytes: valid for AES-192, but too short here
 	} {
 		if _, err := Parse(text); err == nil || err.Error() != want {
 			t.Errorf("%q: got %v, want %s", text, err, want)
@@ -92,7 +92,7 @@ func TestRotation(t *testing.T) {
 	for _, before := range []*Ring{nil, ringOf(t, oldKey)} {
 		both := ringOf(t, newKey, oldKey)
 		s := withKey(t, withKey(t, iam.New(), before, "first"), both, "second")
-		wantOpens(t, before, s) // a node that has yet to restart
+		wantOpens(t, before, s) // a node that has not yet restarted with the new key
 
 		change, err := both.Reseal(s)
 		if err != nil {

@@ -14,11 +14,11 @@ var _ starter = (*wal.Log)(nil)
 
 var errDisk = errors.New("the disk says no")
 
-// manualStore leaves the end of a sync to the test.
+// manualStore is a log store whose syncs the test completes manually.
 type manualStore struct {
 	raft.LogStore
 	refusal error
-	synced  func(error) // of the last StartStore
+	synced  func(error) // completion callback of the last StartStore
 }
 
 func (s *manualStore) StartStore(entries []*raft.Log, synced func(error)) error {

@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// BenchmarkCall is the cost of a request of 1 KiB and its answer, over loopback.
-// Both ends are in this process.
+// BenchmarkCall measures the round trip of a 1 KiB request over loopback. Both ends run in this process.
 func BenchmarkCall(b *testing.B) {
 	for _, callers := range []int{1, 64} {
 		b.Run(fmt.Sprintf("callers=%d", callers), func(b *testing.B) {

@@ -18,7 +18,7 @@ const year = 365 * 24 * time.Hour
 
 var discard = slog.New(slog.DiscardHandler)
 
-// ca makes one for a test.
+// ca returns a new CA that is valid for a year.
 func ca(t *testing.T) KeyPair {
 	t.Helper()
 	issuer, err := NewCA(time.Now(), time.Now().Add(year))
@@ -28,13 +28,13 @@ func ca(t *testing.T) KeyPair {
 	return issuer
 }
 
-// credentials are those of a node with a certificate of ca for name.
+// credentials returns the credentials of the named node, with a certificate signed by ca.
 func credentials(t *testing.T, ca KeyPair, name string, hosts ...string) *Credentials {
 	t.Helper()
 	return credentialsOf(t, time.Now(), ca, name, hosts...)
 }
 
-// credentialsOf is credentials with a certificate made then.
+// credentialsOf is like credentials, but issues the certificate at the given time.
 func credentialsOf(t *testing.T, then time.Time, ca KeyPair, name string, hosts ...string) *Credentials {
 	t.Helper()
 	pair, err := NewCertificate(ca, name, hosts, then, then.Add(year))
@@ -92,8 +92,7 @@ func TestTLS(t *testing.T) {
 	}
 }
 
-// What is wrong with a connection is told in words that do not change from try to
-// try.
+// The reason reported for a failed connection has the same wording on every attempt.
 func TestReason(t *testing.T) {
 	ours, theirs := ca(t), ca(t)
 	good := credentials(t, ours, "n1")
@@ -151,7 +150,7 @@ func TestReason(t *testing.T) {
 	})
 }
 
-// A pattern among the names of a certificate stands for nobody.
+// A wildcard name in a certificate matches no node.
 func TestPatternIsNoName(t *testing.T) {
 	issuer := ca(t)
 	n2 := start(t, Config{Name: "n2.x", Credentials: credentials(t, issuer, "n3", "*.x")}, func(p *Port) { p.Handle(MethodPropose, echo) })
@@ -161,8 +160,8 @@ func TestPatternIsNoName(t *testing.T) {
 	}
 }
 
-// Without a certificate of the authority nothing is parsed, not even a hello:
-// the port answers with TLS or not at all.
+// Without a client certificate signed by the CA, the port parses nothing, not even a hello. It responds only with TLS
+// records, if at all.
 func TestNoCertificate(t *testing.T) {
 	p := start(t, Config{Name: "n2", Credentials: credentials(t, ca(t), "n2")}, func(p *Port) { p.Handle(MethodPropose, echo) })
 	good := hello{kind: kindRequests, cluster: "c", from: "n1", to: "n2"}.encode()
@@ -242,7 +241,7 @@ func TestCertificateErrors(t *testing.T) {
 	}
 }
 
-// rotation is a node whose files a test replaces.
+// rotation is a node whose certificate files the test replaces.
 type rotation struct {
 	t    *testing.T
 	dir  string
@@ -251,7 +250,7 @@ type rotation struct {
 	port *Port
 }
 
-// rotate starts the node with a certificate of ca.
+// rotate starts a node with a certificate signed by ca.
 func rotate(t *testing.T, name string, ca KeyPair) *rotation {
 	t.Helper()
 	r := &rotation{t: t, dir: t.TempDir(), name: name}
@@ -267,7 +266,7 @@ func rotate(t *testing.T, name string, ca KeyPair) *rotation {
 
 func (r *rotation) path(file string) string { return filepath.Join(r.dir, file) }
 
-// write replaces a file as an operator should: at once.
+// write replaces a file atomically, as an operator should.
 func (r *rotation) write(file string, data []byte) {
 	r.t.Helper()
 	err := os.WriteFile(r.path("new"), data, 0o600)
@@ -276,7 +275,7 @@ func (r *rotation) write(file string, data []byte) {
 	}
 }
 
-// certify gives the node another certificate.
+// certify replaces the node's key and certificate with new ones signed by ca.
 func (r *rotation) certify(ca KeyPair) {
 	r.t.Helper()
 	pair, err := NewCertificate(ca, r.name, nil, time.Now(), time.Now().Add(year))
@@ -287,7 +286,7 @@ func (r *rotation) certify(ca KeyPair) {
 	r.write("cert", pair.Certificate)
 }
 
-// call asks another node over a new connection.
+// call sends a request to another node over a new connection.
 func (r *rotation) call(to *rotation) error {
 	r.port.closeConnections()
 	to.port.closeConnections()
@@ -297,8 +296,8 @@ func (r *rotation) call(to *rotation) error {
 	})
 }
 
-// eventually is the error of the last of some tries: a connection may just be
-// breaking, or a failed attempt be too fresh for the next.
+// eventually calls try up to three times, and returns the last error if all fail. Retries are needed because a
+// connection may be closing, or a recent failure may still delay the next dial.
 func eventually(try func() error) (err error) {
 	for range 3 {
 		if err = try(); err == nil {
@@ -309,8 +308,7 @@ func eventually(try func() error) (err error) {
 	return err
 }
 
-// Authority and certificates are replaced one after the other on nodes that run, and
-// each new connection is made with what is there then.
+// The CA and the certificates are replaced one by one on running nodes. Each new connection uses the current files.
 func TestCredentialsAreReplaced(t *testing.T) {
 	before, after := ca(t), ca(t)
 	n1, n2 := rotate(t, "n1", before), rotate(t, "n2", before)
@@ -318,7 +316,7 @@ func TestCredentialsAreReplaced(t *testing.T) {
 	for _, step := range []struct {
 		name string
 		do   func()
-		want bool // the nodes reach each other
+		want bool // whether the nodes can reach each other
 	}{
 		{"as they began", func() {}, true},
 		{"n1 believes both", func() { n1.write("ca", both) }, true},
@@ -338,7 +336,7 @@ func TestCredentialsAreReplaced(t *testing.T) {
 	}
 }
 
-// Files that cannot be used change nothing, and are told of once.
+// Invalid certificate files leave the current credentials in use, and are logged once.
 func TestCredentialsThatCannotBeUsed(t *testing.T) {
 	issuer, other := ca(t), ca(t)
 	for name, spoil := range map[string]func(r *rotation){
@@ -361,7 +359,7 @@ func TestCredentialsThatCannotBeUsed(t *testing.T) {
 				}
 			}
 			log := n2.log.String()
-			if n := strings.Count(log, "cannot reload"); n < 1 || n > 2 { // key and certificate are two changes
+			if n := strings.Count(log, "cannot reload"); n < 1 || n > 2 { // replacing the key and the certificate may log twice
 				t.Errorf("got %d warnings, want one\n%s", n, log)
 			}
 			if err := n2.port.config.Credentials.Reread(); err == nil {
@@ -377,7 +375,7 @@ func TestCredentialsThatCannotBeUsed(t *testing.T) {
 	}
 }
 
-// TestCertificatesInForce: of several authorities the one counts that signed.
+// When the CA file holds several CAs, the node reports the CA that signed its certificate.
 func TestCertificatesInForce(t *testing.T) {
 	old, next := ca(t), ca(t)
 	r := rotate(t, "n1", old)
@@ -395,7 +393,7 @@ func TestCertificatesInForce(t *testing.T) {
 	}
 }
 
-// What kept files from being used may go away without a trace in their size or time.
+// A failed reload is retried, because a file can be fixed without any change to its size or modification time.
 func TestCredentialsAreTriedAgain(t *testing.T) {
 	issuer := ca(t)
 	r := rotate(t, "n1", issuer)

@@ -16,8 +16,7 @@ import (
 	"time"
 )
 
-// pipes is a network of net.Pipe, which works in virtual time: a listener whose
-// connections are made by dial.
+// pipes is a listener whose dial method creates connections with net.Pipe, so that it works in virtual time.
 type pipes struct {
 	conns chan net.Conn
 	done  chan struct{}
@@ -49,7 +48,7 @@ func (l *pipes) dial(ctx context.Context, _ string) (net.Conn, error) {
 	}
 }
 
-// virtual serves a port named n2 on pipes. Its dials lead to itself.
+// virtual serves a port named n2 on a pipes network. Every connection that the port dials leads back to itself.
 func virtual(t *testing.T, with func(*Port)) (*Port, *pipes) {
 	t.Helper()
 	network := newPipes()
@@ -62,7 +61,7 @@ func virtual(t *testing.T, with func(*Port)) (*Port, *pipes) {
 	return p, network
 }
 
-// greet dials and goes through the hello as n1.
+// greet dials the network and completes the hello handshake as n1.
 func greet(t *testing.T, network *pipes, k kind) net.Conn {
 	t.Helper()
 	conn, err := network.dial(t.Context(), "")
@@ -79,7 +78,7 @@ func greet(t *testing.T, network *pipes, k kind) net.Conn {
 	return conn
 }
 
-// lives is how long the other side keeps conn.
+// lives returns how long it takes until the other side closes conn.
 func lives(conn net.Conn) time.Duration {
 	began := time.Now()
 	_, _ = io.Copy(io.Discard, conn)
@@ -121,7 +120,7 @@ func TestStalls(t *testing.T) {
 	}
 }
 
-// Raft's writes end when nobody reads, whatever deadline raft has set.
+// A raft write fails when the peer stops reading, regardless of the deadline that raft has set.
 func TestRaftWriteStalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, network := virtual(t, nil)
@@ -151,7 +150,7 @@ func TestRaftWriteStalls(t *testing.T) {
 	})
 }
 
-// A connection on which nobody asks anything stays.
+// An idle connection stays open.
 func TestIdleConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, _ := virtual(t, func(p *Port) { p.Handle(MethodPropose, echo) })
@@ -188,8 +187,7 @@ func TestHelloTakesTooLong(t *testing.T) {
 	})
 }
 
-// A node that stands still accepts connections, and says nothing: calls to it do not
-// wait for the hello to be given up.
+// A frozen node accepts connections but sends nothing. Calls to it must fail without waiting for the hello timeout.
 func TestCallOfNodeThatStandsStill(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := newPipes()
@@ -209,7 +207,7 @@ func TestCallOfNodeThatStandsStill(t *testing.T) {
 	})
 }
 
-// Strangers who connect and say nothing do not keep a node out.
+// Unidentified clients that connect and send nothing do not prevent a real node from connecting.
 func TestStrangers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, network := virtual(t, func(p *Port) { p.Handle(MethodPropose, echo) })
@@ -253,7 +251,8 @@ func TestHostileFrames(t *testing.T) {
 	}
 }
 
-// A node that answers with what nobody asked for, or asks back, is cut off.
+// A peer that sends a malformed response, or a request in place of a response, is disconnected. A response with an
+// unknown ID is ignored.
 func TestHostileResponses(t *testing.T) {
 	for name, c := range map[string]struct {
 		response []byte
@@ -279,7 +278,7 @@ func TestHostileResponses(t *testing.T) {
 	}
 }
 
-// More than a connection may have running is refused, not executed.
+// Requests beyond a connection's in-flight limit are rejected without being executed.
 func TestTooMuchInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, _ := virtual(t, func(p *Port) {
@@ -308,8 +307,7 @@ func TestTooMuchInFlight(t *testing.T) {
 	})
 }
 
-// callsTo is a port named n1 whose first connection is answered by n2, and then served
-// as told.
+// callsTo returns a port named n1. A fake n2 completes the hello on its first connection and then passes it to serve.
 func callsTo(t *testing.T, serve func(net.Conn)) *Port {
 	t.Helper()
 	network := newPipes()
@@ -324,8 +322,8 @@ func callsTo(t *testing.T, serve func(net.Conn)) *Port {
 	return p
 }
 
-// A peer that does not read fills the outbox; then callers wait, each as long as
-// it likes, and what was not written is known not to be.
+// A peer that does not read fills the send queue. Callers then wait until their own deadlines, and requests that were
+// never written fail with ErrNotSent.
 func TestPeerDoesNotRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := callsTo(t, func(net.Conn) {})
@@ -345,14 +343,14 @@ func TestPeerDoesNotRead(t *testing.T) {
 				}
 			}
 		}
-		go call(time.Hour) // is being written
+		go call(time.Hour) // this request is being written
 		synctest.Wait()
-		go call(time.Hour) // waits
-		go call(time.Hour) // waits, beyond the limit
+		go call(time.Hour) // waits in the send queue
+		go call(time.Hour) // waits in the send queue and takes it over its limit
 		synctest.Wait()
-		go call(time.Second / 2) // finds no room
+		go call(time.Second / 2) // times out because the send queue is full
 		expect(ErrNotSent, context.DeadlineExceeded)
-		go call(time.Hour) // finds no room
+		go call(time.Hour) // blocks because the send queue is full
 		var broken int
 		for range 4 {
 			err := <-results
@@ -368,8 +366,8 @@ func TestPeerDoesNotRead(t *testing.T) {
 	})
 }
 
-// A peer that reads slowly keeps nobody waiting for room for longer than it takes to
-// know that there is none, whatever a caller's patience.
+// When a peer reads slowly, a caller waits only a bounded time for space in the send queue, however long its own
+// timeout is.
 func TestPeerReadsSlowly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := callsTo(t, func(conn net.Conn) {
@@ -386,7 +384,7 @@ func TestPeerReadsSlowly(t *testing.T) {
 			synctest.Wait()
 			return err
 		}
-		for range 3 { // one is being written, two wait, beyond the limit
+		for range 3 { // one request is being written, and two overfill the send queue
 			if err := start(); err != nil {
 				t.Fatal(err)
 			}
@@ -398,12 +396,12 @@ func TestPeerReadsSlowly(t *testing.T) {
 	})
 }
 
-// A request whose caller left while it waited is not executed when it arrives.
+// A request that its caller cancels while it is still queued is never executed by the peer.
 func TestRecalledRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var seen []frameType
 		p := callsTo(t, func(conn net.Conn) {
-			time.Sleep(2 * time.Second) // it reads nothing for so long
+			time.Sleep(2 * time.Second) // the peer reads nothing during this time
 			for r := newFrameReader(conn, time.Now); ; {
 				f, err := r.next()
 				if err != nil {
@@ -418,7 +416,7 @@ func TestRecalledRequest(t *testing.T) {
 			_, err := p.Call(ctx, Target{"n2", "x"}, MethodPropose, []byte("request"))
 			return err
 		}
-		go call(time.Hour) // is being written
+		go call(time.Hour) // this request is being written
 		synctest.Wait()
 		if err := call(time.Second); !errors.Is(err, ErrNotSent) {
 			t.Errorf("call that waits: got %v, want ErrNotSent", err)
@@ -432,7 +430,7 @@ func TestRecalledRequest(t *testing.T) {
 	})
 }
 
-// What is refused is logged, but not more than once a minute.
+// Rejected connections are logged at most once a minute.
 func TestRefusalsAreLogged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log logBuffer
@@ -472,7 +470,7 @@ func FuzzHello(f *testing.F) {
 	})
 }
 
-// bytesConn is a connection from which bytes can be read, in pieces.
+// bytesConn is a connection whose reads return b in chunks of at most piece bytes.
 type bytesConn struct {
 	net.Conn
 	b     []byte

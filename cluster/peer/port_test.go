@@ -15,15 +15,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// noMethod has no handler.
+// noMethod is a method number for which no handler is registered.
 const noMethod byte = 255
 
-// timeout is how long a test waits for a connection that must come, on a machine
-// that may stand still for seconds.
+// timeout bounds the wait for an expected connection. It is long because a busy machine may stall for seconds.
 const timeout = time.Minute
 
-// start serves a port on loopback until the test ends. With is called before
-// Serve.
+// start serves a port on loopback until the test ends. It calls with, if not nil, before Serve.
 func start(t testing.TB, c Config, with func(*Port)) *Port {
 	t.Helper()
 	if c.ClusterID == nil {
@@ -48,7 +46,7 @@ func start(t testing.TB, c Config, with func(*Port)) *Port {
 	return p
 }
 
-// echo answers with the sender's name and the request.
+// echo is a handler that returns the sender's name followed by the request.
 func echo(_ context.Context, from string, request []byte) []byte {
 	return append([]byte(from+":"), request...)
 }
@@ -94,7 +92,7 @@ func TestCallLargest(t *testing.T) {
 	}
 }
 
-// A caller who leaves ends the context of its handler, and of no other.
+// Cancelling a call cancels the context of that call's handler only.
 func TestCancel(t *testing.T) {
 	began, ended := make(chan string, 2), make(chan string, 2)
 	n2 := start(t, Config{Name: "n2"}, func(p *Port) {
@@ -225,7 +223,7 @@ func TestRaftLayer(t *testing.T) {
 	}
 }
 
-// logBuffer is a log that may be read while it is written.
+// logBuffer collects log output, and is safe for concurrent reads and writes.
 type logBuffer struct {
 	mu   sync.Mutex
 	text strings.Builder

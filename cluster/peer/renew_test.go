@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// An authority that has long expired is renewed within a file of several, and what it
-// has signed is good again.
+// A long-expired CA can be renewed in a file that holds several CAs. The certificates that it signed become valid
+// again.
 func TestRenewCA(t *testing.T) {
 	now, other := time.Now(), ca(t)
 	issuer, err := NewCA(now.Add(-2*year), now.Add(-year))

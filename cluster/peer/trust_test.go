@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Who dials and who answers judge alike. The node that is judged is content with the
-// other, so that its refusal hides nothing.
+// The dialing side and the accepting side apply the same grace period for expired certificates. The node being verified
+// always trusts the verifier, so only the verifier can reject a connection.
 func TestGrace(t *testing.T) {
 	const grace = 30 * 24 * time.Hour
 	for _, c := range []struct {
 		name        string
-		node, ca    time.Duration // from now to their ends
+		node, ca    time.Duration // time until the node certificate and the CA expire
 		known, want bool
 	}{
 		{"last hour of grace", time.Hour - grace, year, true, true},

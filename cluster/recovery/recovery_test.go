@@ -11,7 +11,7 @@ import (
 
 type directories = []store.SurveyedDir
 
-// directory is that of one of three members.
+// directory describes the data directory of one member of a three-node cluster.
 func directory(name string, term, index uint64) store.SurveyedDir {
 	return store.SurveyedDir{
 		Dir: name, Identity: store.Identity{Name: name, RaftID: name + "/1", ClusterID: "c"},

@@ -22,7 +22,7 @@ func openAsNode(dir string) (*store.Stores, store.Identity, error) {
 	})
 }
 
-// formedDir has a log whose last entry sets the region.
+// formedDir returns a bootstrapped data directory whose last log entry sets the region.
 func formedDir(t *testing.T, region string) (dir string, id store.Identity) {
 	t.Helper()
 	dir = t.TempDir()
@@ -37,7 +37,7 @@ func formedDir(t *testing.T, region string) (dir string, id store.Identity) {
 	return dir, id
 }
 
-// fuse is a context that is cancelled after it was asked so many times.
+// fuse is a context that reports cancellation after it has been checked a set number of times.
 type fuse struct {
 	context.Context
 	left int
@@ -50,7 +50,7 @@ func (f *fuse) Err() error {
 	return nil
 }
 
-// A folder is as it was or is refused, and another run makes it the new cluster's.
+// An interrupted ForceNew leaves the directory either unchanged or impossible to open, and a second run completes it.
 func TestForceNewCutOffAtEveryStep(t *testing.T) {
 	const region = "eu-west-1"
 	for steps := 0; ; steps++ {
@@ -72,7 +72,7 @@ func TestForceNewCutOffAtEveryStep(t *testing.T) {
 	}
 }
 
-// replay tells what a node would find.
+// replay opens dir as a node would, and returns its identity, its settings and its oldest log index.
 func replay(t *testing.T, dir string) (id store.Identity, settings raftfsm.Settings, oldest uint64, err error) {
 	s, id, err := openAsNode(dir)
 	if err != nil {
@@ -84,8 +84,8 @@ func replay(t *testing.T, dir string) (id store.Identity, settings raftfsm.Setti
 	return id, machine.Settings(), s.Oldest(), err
 }
 
-// A deposed leader has stored a send that the majority replaced by another one. A consumer holds a
-// receipt for that other message, which has the number that this one would get.
+// A deposed leader has stored a send that the majority overwrote with a different send. A consumer holds a receipt
+// handle for the majority's message, which has the sequence number that the deposed leader's message would get.
 func TestRecoveryRenumbersMessagesThatMayHaveBeenReplaced(t *testing.T) {
 	for _, name := range []string{"q", "q.fifo"} {
 		for _, minority := range []bool{false, true} {
@@ -125,7 +125,7 @@ func appendCommand(t *testing.T, s *store.Stores, index uint64, c raftfsm.Comman
 	testenv.Must(t, s.Log.StoreLog(&raft.Log{Index: index, Term: 1, Data: entry}))
 }
 
-// sequenceNumbers are those of the messages that a node would find in a queue.
+// sequenceNumbers replays the log in dir, and returns the sequence numbers of the messages in queue.
 func sequenceNumbers(t *testing.T, dir string, queue sqs.QueueKey) (numbers []uint64) {
 	t.Helper()
 	s, _, err := openAsNode(dir)

@@ -36,8 +36,8 @@ func TestIdentityIsMintedOnce(t *testing.T) {
 func TestIdentityRefuses(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		file string // content of node.json; empty: none
-		log  bool   // there is a log
+		file string // content of node.json; empty means no file
+		log  bool   // whether the directory contains a log
 	}{
 		{name: "another name", file: `{"format":1,"name":"n2","raft_id":"n2/00000000","cluster_id":"c"}`},
 		{name: "newer format", file: `{"format":4,"name":"n1","shape":"unknown"}`},

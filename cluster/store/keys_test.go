@@ -25,7 +25,7 @@ import (
 
 const keysFile = "keys.json"
 
-// ringOf has one master key for each letter.
+// ringOf returns a key ring with one master key for each letter.
 func ringOf(t *testing.T, letters string) *keyring.Ring {
 	t.Helper()
 	var text strings.Builder
@@ -75,7 +75,7 @@ func expectOpeners(t *testing.T, dir, want string) {
 	}
 }
 
-// rotate does to the keys what a start does.
+// rotate rotates the master keys of dir, as a node does at startup.
 func rotate(t *testing.T, dir, letters string) error {
 	t.Helper()
 	s, err := openWithKeys(t, dir, letters, false)
@@ -104,7 +104,7 @@ func TestOnlyEncryptedDirectoriesHaveFormat3(t *testing.T) {
 func TestEphemeralNodeEncrypts(t *testing.T) {
 	dir := t.TempDir()
 	c := store.Config{DataDir: dir, NodeName: "n1", Elapsed: func() time.Duration { return 0 }, Logger: slog.New(slog.DiscardHandler), Encrypt: true}
-	if _, _, err := store.OpenEphemeral(c); !errors.Is(err, keyring.ErrNoMasterKey) { // nothing could decrypt its backups
+	if _, _, err := store.OpenEphemeral(c); !errors.Is(err, keyring.ErrNoMasterKey) { // without a master key, its backups could never be decrypted
 		t.Fatalf("got %v, want %v", err, keyring.ErrNoMasterKey)
 	}
 	c.MasterKeys = ringOf(t, "a")
@@ -187,14 +187,14 @@ func TestCreationKeepsAnUnrelatedKeysFile(t *testing.T) {
 	}
 }
 
-// crasher interrupts writes below a directory.
+// crasher simulates crashes during writes to directories under root.
 type crasher struct {
 	root     string
 	cutPower func()
 }
 
-// crashAt runs write up to the replacement of a file, or to its end if the name is empty.
-// It then cuts the power, and leaves a torn temporary file.
+// crashAt runs write until it is about to replace the named file, or to completion if name is empty. It then cuts the
+// power, and leaves a torn temporary file.
 func (c crasher) crashAt(t *testing.T, dir, name string, write func() error) {
 	t.Helper()
 	if name == "" {
@@ -221,7 +221,7 @@ func (c crasher) newDir(t *testing.T) string {
 func (c crasher) testCreation(t *testing.T) {
 	steps := []string{keysFile, store.IdentityFile, store.CommittedFile, ""}
 	for i, name := range steps {
-		for _, encrypt := range []bool{true, false} { // at the next start
+		for _, encrypt := range []bool{true, false} { // whether the next start asks for encryption
 			dir := c.newDir(t)
 			c.crashAt(t, dir, name, func() error {
 				s, err := openWithKeys(t, dir, "a", true)

@@ -28,7 +28,7 @@ func TestOpenSeesWhatTheLastHolderOfTheLockWrote(t *testing.T) {
 					t.Fatal(err)
 				}
 				go func() {
-					time.Sleep(time.Millisecond) // until Open waits for the lock
+					time.Sleep(time.Millisecond) // gives Open time to block on the lock
 					if err := errors.Join(tt.write(dir), lock.Close()); err != nil {
 						t.Error(err)
 					}

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// fixedLog is a log that ends with an index.
+// fixedLog is a log store that reports a fixed last index.
 type fixedLog struct {
 	raft.LogStore
 	last uint64

@@ -42,7 +42,7 @@ func TestLostVoteOfANodeWithoutEntriesIsReported(t *testing.T) {
 		s, _, err := openAsNode(dir)
 		testenv.Must(t, err)
 		testenv.Must(t, errors.Join(s.Stable.SetUint64(store.KeyCurrentTerm, 1), s.Close(), lose(filepath.Join(dir, wal.StableFile))))
-		for start := range 2 { // the first must not leave a new store behind
+		for start := range 2 { // the first failed start must not create a new stable store
 			if _, _, err := openAsNode(dir); !errors.Is(err, wal.ErrCorrupt) {
 				t.Errorf("%s: start %d got %v, want %v", name, start, err, wal.ErrCorrupt)
 			}

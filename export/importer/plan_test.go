@@ -24,7 +24,7 @@ const everyRecord = `{"type":"export","format":1,"region":"us-east-1","account":
 {"type":"end","queues":1,"messages":1}
 `
 
-// rewritten encodes the records of a valid export again, and prepares each as an import does.
+// rewritten re-encodes the records of a valid export, and also runs each record through the import's preparation steps.
 func rewritten(t *testing.T, file []byte) []byte {
 	var out bytes.Buffer
 	same := newRenaming(arns.Scope{Region: "us-east-1"}, "us-east-1")
@@ -48,7 +48,7 @@ func rewritten(t *testing.T, file []byte) []byte {
 	return out.Bytes()
 }
 
-// A file that is accepted has the same records and messages after it is written again.
+// Re-encoding a file that readPlan accepts must preserve its records and messages.
 func FuzzReadPlan(f *testing.F) {
 	f.Add([]byte(everyRecord))
 	f.Add([]byte("\ufeff" + strings.ReplaceAll(everyRecord, "\n", "\r\n")))

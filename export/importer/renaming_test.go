@@ -16,7 +16,7 @@ func TestRenaming(t *testing.T) {
 	if r.learn("222222222222", "another queue", made) == nil {
 		t.Error("two queues became one without an error")
 	}
-	for text, want := range map[string]string{ // empty: unchanged
+	for text, want := range map[string]string{ // an empty want means that the text is unchanged
 		"arn:aws:sqs:us-east-1:111111111111:111111111111":   "arn:aws:sqs:eu-west-1:222222222222:111111111111",
 		"arn:aws:sns:us-east-1:333333333333:t":              "arn:aws:sns:eu-west-1:333333333333:t",
 		"arn:aws:*:*:111111111111:*":                        "arn:aws:*:*:222222222222:*",
@@ -35,7 +35,7 @@ func TestRenamingAcrossPartitions(t *testing.T) {
 	if err := r.learn("111111111111", "queue", "arn:aws-us-gov:sqs:us-gov-west-1:111111111111:q"); err != nil {
 		t.Fatal(err)
 	}
-	for text, want := range map[string]string{ // empty: unchanged
+	for text, want := range map[string]string{ // an empty want means that the text is unchanged
 		"arn:aws-cn:sqs:cn-north-1:111111111111:q":     "arn:aws-us-gov:sqs:us-gov-west-1:111111111111:q",
 		"arn:aws-cn:iam::111111111111:root":            "arn:aws-us-gov:iam::111111111111:root",
 		"arn:aws-cn:sns:*":                             "arn:aws-us-gov:sns:*",

@@ -24,7 +24,7 @@ func TestParseEndpoint(t *testing.T) {
 	}
 }
 
-// keptBody is a transport that reads a request, answers, and keeps its body.
+// keptBody is a transport that reads a request, responds, and retains the request body.
 type keptBody struct{ body io.Reader }
 
 func (k *keptBody) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -33,7 +33,7 @@ func (k *keptBody) RoundTrip(r *http.Request) (*http.Response, error) {
 	return httptest.NewRecorder().Result(), err
 }
 
-// net/http looks for surplus bytes in this way, and may come to it after the answer.
+// net/http reads the request body once more to check for surplus bytes, possibly after the response has arrived.
 func TestBodyEndsCleanlyAfterItsResponse(t *testing.T) {
 	config := Config{Endpoint: "http://holdfast.test", Getenv: func(string) string { return "" }}
 	to, err := newTarget(config, &export.Header{Region: "us-east-1"})

@@ -16,7 +16,7 @@ import (
 
 func (f *fakeJobs) ResumeAll(context.Context) (int, error) { return 2, cluster.ErrNoLeader }
 
-// Backup fails halfway.
+// Backup returns a stream that fails partway through.
 func (n *fakeNode) Backup(context.Context) (io.ReadCloser, error) {
 	return io.NopCloser(io.MultiReader(strings.NewReader(strings.Repeat("x", 1<<16)), iotest.ErrReader(io.ErrNoProgress))), nil
 }
@@ -27,7 +27,7 @@ func failingPort() http.Handler {
 	return admin.New(admin.Config{Access: insecure, Node: node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler)})
 }
 
-// A client that checks nothing, such as curl, must not take half a backup for a whole one.
+// A client that does not verify the download, such as curl, must not mistake a partial backup for a complete one.
 func TestFailedBackupBreaksTheConnection(t *testing.T) {
 	port := httptest.NewServer(failingPort())
 	defer port.Close()

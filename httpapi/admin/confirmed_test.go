@@ -57,7 +57,7 @@ func TestSequenceAndIDMustAgree(t *testing.T) {
 	}
 }
 
-// sharedPort has a topic in each of two accounts, and keeps the keys of what is proposed.
+// sharedPort has a topic in each of two accounts, and records the keys of proposed commands.
 type sharedPort struct {
 	*port
 	keys map[[16]byte]bool
@@ -105,7 +105,7 @@ func TestTopicsOfOtherAccountsAreWithheld(t *testing.T) {
 	}
 }
 
-// behindPort is a ready node that has the subscriptions of sharedPort only once it has caught up.
+// behindPort is a ready but lagging node, which sees the subscriptions of sharedPort only after it has caught up.
 type behindPort struct{ sharedPort }
 
 func (p behindPort) Checkups() ([]*sqs.Checkup, []*sns.Checkup) {

@@ -22,7 +22,7 @@ func TestExportIsCurrentUnlessStaleWillDo(t *testing.T) {
 	call(t, handler, http.MethodGet, "/export?stale=true", "", http.StatusOK)
 }
 
-// cloningNode calls meanwhile in its first ViewClone.
+// cloningNode runs the meanwhile callback during its first ViewClone call.
 type cloningNode struct {
 	*fakeNode
 	meanwhile func()

@@ -27,7 +27,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// fakeIdentities are those of a node, which may lag behind its leader or have none.
+// fakeIdentities holds the IAM state of a node that may lag behind its leader or have no leader.
 type fakeIdentities struct{ applied, committed *iam.State }
 
 func (f *fakeIdentities) Identities() *iam.State    { return f.applied }
@@ -53,8 +53,8 @@ func (*fakeIdentities) Resource(key raftfsm.ResourceKey) *raftfsm.Resource {
 
 const own, other = "000000000000", "222222222222"
 
-// port is an admin port that enforces. The id of each key is its user's name, and the text
-// of each token is hft_ and its scope.
+// port is an admin port that enforces access control. Each access key ID equals its user's name, and each token is
+// "hft_" followed by its scope.
 type port struct {
 	*fakeNode
 	t          *testing.T
@@ -86,7 +86,7 @@ func newPort(t *testing.T) *port {
 	return p
 }
 
-// commit makes changes through another node.
+// commit commits IAM changes as if through another node, so this node has not yet applied them.
 func (p *port) commit(changes ...iam.Change) {
 	p.t.Helper()
 	var refusal *iam.Error
@@ -103,7 +103,7 @@ func (p *port) Deliveries(sns.SubscriptionKey) (sns.Deliveries, bool) {
 	return sns.Deliveries{Token: "confirms"}, true
 }
 
-// Jobs gives pages of one.
+// Jobs returns one pending delivery per page.
 func (p *port) Jobs(q sns.JobQuery) sns.JobPage {
 	for _, j := range p.listedJobs {
 		if j.Subscription.Compare(q.After.Subscription) > 0 {
@@ -121,7 +121,7 @@ func (p *port) config() admin.Config {
 	}
 }
 
-// request makes "METHOD /path [body]" with headers such as "Host: x".
+// request builds a request from a line of the form "METHOD /path [body]" and headers such as "Host: x".
 func (p *port) request(who, line string, headers ...string) *http.Request {
 	method, rest, _ := strings.Cut(line, " ")
 	path, body, _ := strings.Cut(rest, " ")
@@ -160,7 +160,7 @@ func (p *port) send(status int, r *http.Request) string {
 	return response.Body.String()
 }
 
-// TestWhoMayWhat has every kind of caller try every route.
+// TestWhoMayWhat calls every route as every kind of caller.
 func TestWhoMayWhat(t *testing.T) {
 	p := newPort(t)
 	gates, patterns := admin.Gates(p.config())
@@ -194,7 +194,7 @@ func TestCase62PagesAndProxies(t *testing.T) {
 			"Authorization: Basic eDp5": 200,
 		} {
 			if status == 401 && mode == raftfsm.PoliciesOpen {
-				status = 200 // proxies in front of earlier releases go on working
+				status = 200 // keeps proxies that were set up for earlier releases working
 			}
 			p.want(status, "nobody", "POST /signing-keys", header)
 		}
@@ -223,11 +223,11 @@ func TestInsecurePortOfANodeThatIsBehind(t *testing.T) {
 	p.want(200, "nobody", "GET /metrics")
 }
 
-// laggingPort is a cluster member without a root key that is not ready.
+// laggingPort is an unready cluster member that has no root key.
 type laggingPort struct {
 	*port
 	peersEnforce, hasCaughtUp bool
-	clusterAccess             raftfsm.PolicyMode // empty without a leader
+	clusterAccess             raftfsm.PolicyMode // empty if there is no leader
 }
 
 func (p laggingPort) PeersEnforce() bool { return p.peersEnforce }
@@ -334,7 +334,7 @@ func TestUserSeesItsOwnAccountOnly(t *testing.T) {
 	}
 	for who, accounts := range map[string][2]string{"reader": {own, other}, "stranger": {other, own}} {
 		for _, path := range []string{"/queues", "/topics", "/jobs", "/accounts", "/caller", "/messages/5fea7756-0ea4-451a-a703-a558b933e274/trace"} {
-			got := strings.ReplaceAll(p.want(200, who, "GET "+path), "-"+own, "") // the end of a UUID
+			got := strings.ReplaceAll(p.want(200, who, "GET "+path), "-"+own, "") // ignore UUIDs whose last group looks like the account ID
 			if !strings.Contains(got, accounts[0]) || strings.Contains(got, accounts[1]) {
 				t.Errorf("%s for %s: got %s, want %s only", path, who, got, accounts[0])
 			}

@@ -11,11 +11,11 @@ import (
 	"holdfast.internal/sns"
 )
 
-// fakeJobs is what a fakeNode knows of deliveries to endpoints.
+// fakeJobs holds a fakeNode's data about deliveries to endpoints.
 type fakeJobs struct {
-	deliveries sns.Deliveries // of every subscription
+	deliveries sns.Deliveries // returned for every subscription
 	jobPage    sns.JobPage
-	jobQuery   sns.JobQuery // the latest
+	jobQuery   sns.JobQuery // most recent query received
 	jobCensus  []sns.JobCensus
 }
 
@@ -100,7 +100,7 @@ func TestPendingReasons(t *testing.T) {
 	}
 }
 
-// Jobs have series of their own where their topic has; the sums are whole.
+// Pending deliveries get their own metric series only if their topic does. The totals still cover all topics.
 func TestMetricsCapJobs(t *testing.T) {
 	node := newTopicNode()
 	for i, due := range []sns.Time{node.Now() - 2500, 0, node.Now() + 1000} {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/cluster"
 )
 
-// ChangeMembers tells what it was asked for. Only a join takes time.
+// ChangeMembers echoes the requested change in Detail. Every change except AddMember completes immediately.
 func (n *fakeNode) ChangeMembers(_ context.Context, c cluster.MemberChange) (cluster.MemberProgress, error) {
 	p := cluster.MemberProgress{Stage: cluster.StageDone, Detail: fmt.Sprint(c.Action, " ", c.Name, "=", c.Address)}
 	if c.Action == cluster.AddMember {

@@ -16,14 +16,14 @@ import (
 
 const ordersPath = "/queues/" + own + "/orders"
 
-// backlogNode has messages with the sequence numbers from 1 on.
+// backlogNode holds messages with consecutive sequence numbers starting at 1.
 type backlogNode struct {
 	*fakeNode
 	messages []cluster.PeekedMessage
 	read     int
 }
 
-// newBacklog has 12,000 messages, of which number 3 is damaged, and 11,000 has messageID.
+// newBacklog returns a node with 12,000 messages. Message 3 is damaged, and message 11,000 has the ID messageID.
 func newBacklog() *backlogNode {
 	n := &backlogNode{fakeNode: newOrdersNode()}
 	for i := uint64(1); i <= 12_000; i++ {

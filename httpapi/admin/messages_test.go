@@ -29,7 +29,7 @@ func newOrdersNode() *fakeNode {
 	return n
 }
 
-// decode reads an answer.
+// decode parses a JSON response body.
 func decode[T any](t *testing.T, text string) (v T) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(text), &v); err != nil {
@@ -155,7 +155,7 @@ func TestPurge(t *testing.T) {
 	call(t, handler, http.MethodDelete, path, "", http.StatusNotFound)
 	node.condition = cluster.ErrOutcomeUnknown
 	call(t, handler, http.MethodDelete, path, "", http.StatusServiceUnavailable)
-	// A page in a browser may send a POST to loopback without being asked; a DELETE it may not.
+	// A web page can send a POST to loopback without a CORS preflight, but cannot send a DELETE.
 	call(t, handler, http.MethodPut, path, "", http.StatusMethodNotAllowed)
 }
 
@@ -206,7 +206,7 @@ func TestTailRefused(t *testing.T) {
 	}
 }
 
-// Whoever adds up all nodes can leave out the copies of followers.
+// Metrics carry a role label, so that a query that sums over all nodes can exclude the followers' duplicate counts.
 func TestMetricsOfFollower(t *testing.T) {
 	node := newNode()
 	node.status.Role = "follower"

@@ -35,8 +35,8 @@ func TestDocsMetrics(t *testing.T) {
 	}
 }
 
-// labelNames returns the labels of all samples of a metric. A label counts even where it is empty, as account is in
-// the aggregated series. The exceptions are the bucket bound, and the protocol of metrics that never have one.
+// labelNames returns the label names in the samples of a metric, including labels with empty values, such as account in
+// the aggregated series. It omits the bucket bound "le", and "protocol" if that is always empty.
 func labelNames(samples string) (names []string) {
 	for _, label := range regexp.MustCompile(`(\w+)="([^"]*)"`).FindAllStringSubmatch(samples, -1) {
 		if name, value := label[1], label[2]; name != "le" && (name != "protocol" || value != "") {
@@ -47,7 +47,7 @@ func labelNames(samples string) (names []string) {
 	return slices.Compact(names)
 }
 
-// cloudWatchName is empty for a metric that AWS does not have.
+// cloudWatchName returns the CloudWatch name of a metric, or "" if AWS has no such metric.
 func cloudWatchName(metric string) (name string) {
 	words := strings.Split(regexp.MustCompile(`_(total|seconds|bytes)$`).ReplaceAllString(metric, ""), "_")
 	if !slices.Contains([]string{"number", "approximate", "sent", "publish"}, words[0]) || metric == "number_of_deduplicated_messages_total" {
@@ -62,7 +62,7 @@ func cloudWatchName(metric string) (name string) {
 	return name
 }
 
-// damagedTopicNode has a finding on a topic.
+// damagedTopicNode is a node that reports a finding about a topic.
 type damagedTopicNode struct{ *fakeNode }
 
 func (n damagedTopicNode) Checkups() ([]*sqs.Checkup, []*sns.Checkup) {
@@ -72,7 +72,7 @@ func (n damagedTopicNode) Checkups() ([]*sqs.Checkup, []*sns.Checkup) {
 	return queues, []*sns.Checkup{&topic}
 }
 
-// scrapeEverything scrapes a node that has a reason for each series.
+// scrapeEverything returns the metrics of a node that is set up to emit every series.
 func scrapeEverything(t *testing.T) string {
 	node, topic := newNode(), sns.TopicKey{Account: own, Name: "t"}
 	node.queues = []sqs.QueueCensus{{

@@ -30,7 +30,7 @@ func TestMetrics(t *testing.T) {
 		OldestSentAt: 999_400, Counters: sqs.Counters{Sent: 6, SentBytes: 60, Received: 7, Deleted: 8, Moved: 10, Stranded: 11, Lost: 12, Expired: 41, Purged: 42},
 		NoisyGroups: 1, Quiet: sqs.QuietCensus{Visible: 10, InFlight: 11, Delayed: 12, OldestSentAt: 999_700},
 	}, {
-		Queue: sqs.QueueKey{Account: "000000000000", Name: "\"odd\\\n"}, // no queue has such a name; no scrape may break
+		Queue: sqs.QueueKey{Account: "000000000000", Name: "\"odd\\\n"}, // not a valid queue name, but it must not break the scrape
 	}}
 	node.topics = []sns.TopicCensus{{Topic: sns.TopicKey{Account: "000000000000", Name: "t"}, Confirmed: 20, Pending: 21, Waiting: 22, Counters: sns.Counters{
 		Published: 1, PublishBytes: 2, Deduplicated: 3, Delivered: 4, Failed: 5, Redriven: 6, RedriveFailed: 7, Filtered: 8, FilteredByAttributes: 9,
@@ -46,7 +46,7 @@ func TestMetrics(t *testing.T) {
 	})
 }
 
-// countingNode counts how often it was asked for what takes a walk over its state.
+// countingNode counts calls to the methods that scan the node's state.
 type countingNode struct {
 	*fakeNode
 	status, metrics, queues, topics int
@@ -57,7 +57,7 @@ func (n *countingNode) Metrics() cluster.Metrics  { n.metrics++; return n.fakeNo
 func (n *countingNode) Queues() []sqs.QueueCensus { n.queues++; return n.fakeNode.Queues() }
 func (n *countingNode) Topics() []sns.TopicCensus { n.topics++; return n.fakeNode.Topics() }
 
-// A scrape asks for everything once.
+// A scrape calls each expensive method of the node exactly once.
 func TestMetricsAskOnce(t *testing.T) {
 	node := &countingNode{fakeNode: newNode()}
 	handler := admin.New(admin.Config{Access: insecure, Node: node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler), MetricsQueues: 10})
@@ -67,8 +67,7 @@ func TestMetricsAskOnce(t *testing.T) {
 	}
 }
 
-// holdfastLines leaves out comments, and the metrics of the Go runtime and the
-// process.
+// holdfastLines returns only the holdfast_ samples in text, without comments or Go runtime and process metrics.
 func holdfastLines(text string) string {
 	var lines strings.Builder
 	for line := range strings.Lines(text) {
@@ -79,7 +78,7 @@ func holdfastLines(text string) string {
 	return lines.String()
 }
 
-// The busiest queues have series of their own; the sums are whole.
+// Only the busiest queues get their own metric series. The totals still cover all queues.
 func TestMetricsCapQueues(t *testing.T) {
 	node := newNode()
 	for i := range 10 {
@@ -111,7 +110,7 @@ func TestMetricsCapQueues(t *testing.T) {
 	}
 }
 
-// No number of a queue is left out of the sums.
+// Every per-queue statistic is included in the aggregated series.
 func TestMetricsSumAll(t *testing.T) {
 	node := newNode()
 	node.metrics.EmptyReceives = map[sqs.QueueKey]uint64{}
@@ -123,7 +122,7 @@ func TestMetricsSumAll(t *testing.T) {
 		}
 		q.Poison.Count, q.LockedGroups, q.ParkedGroups, q.PausedUntil = 1, 1, 1, sqs.PausedForever
 		q.Activity = sqs.Activity{LapsedLeases: 1, OutdatedDeletes: 1, OutdatedChanges: 1}
-		// Times are not added up: each is two seconds.
+		// Durations are not summed, so the aggregate is two seconds, as for each queue.
 		q.LongestLock.Since, q.Activity.Processing.P99 = 998_000, 2*time.Second
 		q.Activity.Rates = sqs.Rates{Over: time.Minute, Growth: -90}
 		node.queues = append(node.queues, q)
@@ -144,7 +143,7 @@ func TestMetricsSumAll(t *testing.T) {
 	}
 }
 
-// A client that invents actions cannot make the process grow.
+// A client that invents action names cannot create an unbounded number of metric series.
 func TestMetricsCapRequests(t *testing.T) {
 	metrics := admin.NewMetrics()
 	for i := range 10_000 {

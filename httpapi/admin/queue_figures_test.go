@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// ailingQueue has every figure, though no real queue has both kinds of groups.
+// ailingQueue returns queue statistics with every field set, although no real queue has both locked and noisy groups.
 func ailingQueue(name string, lockedAt sqs.Time) sqs.QueueCensus {
 	return sqs.QueueCensus{
 		Queue: sqs.QueueKey{Account: "000000000000", Name: name}, Visible: 100,

@@ -14,7 +14,7 @@ import (
 
 func ownQueue(name string) sqs.QueueKey { return sqs.QueueKey{Account: own, Name: name} }
 
-// listNames goes through all pages of two queues.
+// listNames pages through the queue list, two queues at a time, and returns the names.
 func listNames(t *testing.T, p *port, handler http.Handler, who, query string) string {
 	t.Helper()
 	var names []string

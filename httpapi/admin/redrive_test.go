@@ -14,7 +14,7 @@ import (
 
 const redrivePath = "/queues/000000000000/orders/redrive"
 
-// redrive posts a body and wants the status; it returns the answer.
+// redrive posts body to the redrive route, checks the status, and returns the response body.
 func redrive(t *testing.T, node admin.Node, contentType, body string, status int) string {
 	t.Helper()
 	return post(t, node, redrivePath, contentType, body, status)
@@ -67,7 +67,7 @@ func TestRedriveStartsCarefulTask(t *testing.T) {
 	}
 }
 
-// Whatever a page in a browser can send unasked is refused, and nothing is done.
+// Requests that a web page could send without a CORS preflight are rejected and have no effect.
 func TestRedriveRefusals(t *testing.T) {
 	const isJSON = "application/json"
 	for _, test := range []struct {
@@ -108,7 +108,7 @@ func TestRedriveRefusals(t *testing.T) {
 	redrive(t, node, isJSON, `{"message_id":"`+messageIDText+`"}`, http.StatusServiceUnavailable)
 }
 
-// The message is found by the id that clients know it by now.
+// A message is looked up by its current ID, which changes when the message is redriven.
 func TestRedriveMessage(t *testing.T) {
 	content := sqs.AppendContent(nil, &sqs.Content{MessageID: messageID})
 	plain := cluster.PeekedMessage{Peeked: sqs.Peeked{Sequence: 3, Body: 4, State: sqs.InFlight}, Content: content}
@@ -130,7 +130,7 @@ func TestRedriveMessage(t *testing.T) {
 	if !strings.Contains(absent, "not in the queue") || node.done != nil {
 		t.Errorf("got %s and %+v, want no message and no command", absent, node.done)
 	}
-	node.page.More = true // for ever
+	node.page.More = true // every page now claims that more messages follow
 	endless := redrive(t, node, "application/json", `{"message_id":"02000000-0000-0000-0000-000000000000"}`, http.StatusNotFound)
 	if !strings.Contains(endless, "oldest 100000") {
 		t.Errorf("got %s, want an end", endless)

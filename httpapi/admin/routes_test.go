@@ -2,7 +2,7 @@ package admin
 
 import "net/http"
 
-// Gates answers 204 wherever the port would have run the handler of a route.
+// Gates returns the admin routes with their access checks, but with each handler replaced by a 204 response.
 func Gates(config Config) (gates http.Handler, patterns []string) {
 	s, mux := &server{Config: config}, http.NewServeMux()
 	s.addServices()

@@ -24,7 +24,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// fakeNode is a node that stands still, but for its settings.
+// fakeNode is a node whose state is fixed, except for its settings.
 type fakeNode struct {
 	fakeJobs
 	fakeIdentities
@@ -32,18 +32,18 @@ type fakeNode struct {
 	metrics   cluster.Metrics
 	queues    []sqs.QueueCensus
 	topics    []sns.TopicCensus
-	listed    []sns.ListedSubscription // of the first topic
+	listed    []sns.ListedSubscription // subscriptions of the first topic
 	settings  raftfsm.Settings
-	behind    bool                 // a follower: what was set is not in settings yet
-	described sqs.QueueDescription // of its queue
+	behind    bool                 // imitates a lagging follower: changes do not yet appear in settings
+	described sqs.QueueDescription // description of the node's queue
 	page      cluster.PeekPage
-	peeked    string // the arguments of Peek
+	peeked    string // arguments of the last Peek call
 	trace     raftfsm.Trace
-	refusal   error           // of Do's outcome
-	condition error           // of Do
-	obstacles []string        // why it is not ready
-	done      raftfsm.Command // the latest of Do
-	result    sqs.Result      // of it
+	refusal   error           // error in the Outcome that Do returns
+	condition error           // error that Do itself returns
+	obstacles []string        // reasons why the node is not ready
+	done      raftfsm.Command // last command passed to Do
+	result    sqs.Result      // result that Do returns
 }
 
 func (n *fakeNode) Status() cluster.Status     { return n.status }
@@ -59,7 +59,7 @@ func (n *fakeNode) FullDigest() raftfsm.IndexedDigest {
 
 func (n *fakeNode) Topics() []sns.TopicCensus { return n.topics }
 
-// Topic pages as a State does.
+// Topic paginates subscriptions as sns.State does.
 func (n *fakeNode) Topic(key sns.TopicKey, after sns.SubscriptionPlace, limit int) (sns.TopicCensus, sns.ListSubscriptionsResult, bool) {
 	if len(n.topics) == 0 || key != n.topics[0].Topic {
 		return sns.TopicCensus{}, sns.ListSubscriptionsResult{}, false
@@ -166,7 +166,7 @@ func newHandler(node admin.Node, queues int) http.Handler {
 	})
 }
 
-// call does one request and wants the status; it returns the body.
+// call sends one request, checks the status, and returns the response body.
 func call(t *testing.T, handler http.Handler, method, path, body string, status int) string {
 	t.Helper()
 	response := httptest.NewRecorder()
@@ -177,14 +177,13 @@ func call(t *testing.T, handler http.Handler, method, path, body string, status 
 	return response.Body.String()
 }
 
-// looks are the paths that look into the state.
+// looks lists the paths that read the replicated state.
 var looks = []string{
 	"/queues", "/queues/000000000000/q", "/queues/000000000000/q/messages", "/queues/000000000000/q/tail", "/settings",
 	"/topics", "/topics/000000000000/orders/subscriptions", "/messages/5fea7756-0ea4-451a-a703-a558b933e274/trace",
 }
 
-// TestUnformed: a node that has no state yet says so, and not that nothing is there,
-// also to whoever takes an old answer.
+// A node that has no cluster state yet returns an error rather than an empty result, even for a stale read.
 func TestUnformed(t *testing.T) {
 	node := newTopicNode()
 	node.settings.ClusterID, node.obstacles = "", []string{"waits for n2", "no leader"}
@@ -196,8 +195,8 @@ func TestUnformed(t *testing.T) {
 	}
 }
 
-// TestUnready: a node that cannot know the state says why, unless it is asked for
-// what it knows; what it says of itself it says in any case.
+// An unready node rejects reads of the cluster state and gives the reason, unless the caller asks for a stale read. It
+// always serves information about itself.
 func TestUnready(t *testing.T) {
 	node := newTopicNode()
 	node.obstacles = []string{"no leader", "session not open"}
@@ -227,7 +226,7 @@ func TestDigest(t *testing.T) {
 	}
 }
 
-// Names and nesting of /status are a promise to operators' tools.
+// The field names and structure of /status must stay stable, because operators' tools depend on them.
 func TestStatus(t *testing.T) {
 	got := call(t, newHandler(newNode(), 10), http.MethodGet, "/status", "", http.StatusOK)
 	want, err := os.ReadFile("testdata/status.json")
@@ -243,7 +242,7 @@ func TestStatus(t *testing.T) {
 	}
 }
 
-// A node that knows nothing yet answers lists, not null.
+// A node that has no data yet returns empty JSON lists rather than null.
 func TestStatusOfNothing(t *testing.T) {
 	got := call(t, newHandler(&fakeNode{}, 10), http.MethodGet, "/status", "", http.StatusOK)
 	if strings.Contains(got, "null") {
@@ -373,7 +372,7 @@ func TestUnknownPaths(t *testing.T) {
 	call(t, handler, http.MethodGet, "/debug/pprof/goroutine?debug=1", "", http.StatusOK)
 }
 
-// TestOtherMethods: a path that takes other methods says which.
+// A request with an unsupported method gets a response that lists the allowed methods.
 func TestOtherMethods(t *testing.T) {
 	handler := newHandler(newNode(), 10)
 	for _, test := range []struct{ method, path, allowed string }{

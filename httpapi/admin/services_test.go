@@ -20,7 +20,7 @@ import (
 	"holdfast.internal/trouble"
 )
 
-// lamps is a service with a broken lamp in each account. It fails to declare its type bulb.
+// lamps is a fake service with a broken lamp in each account. It deliberately does not declare its type "bulb".
 func lamps(port adminapi.Port) adminapi.Part {
 	list := func(w http.ResponseWriter, r *http.Request) {
 		port.Respond(w, slices.DeleteFunc([]string{own, other}, func(account string) bool { return !port.Sees(r, account) }))
@@ -65,7 +65,7 @@ func lamps(port adminapi.Port) adminapi.Part {
 	}
 }
 
-// newLampPort denies the user steward everything on the lamp hall.
+// newLampPort returns a port on which the user "steward" is denied every action on the lamp "hall".
 func newLampPort(t *testing.T) *port {
 	p := newPort(t)
 	p.topics, p.services = nil, []adminapi.Service{admin.SQS, admin.SNS, admin.IAM, lamps}
@@ -131,7 +131,7 @@ func TestFindingsOfAnAddedService(t *testing.T) {
 		if err := json.Unmarshal([]byte(p.want(200, who, "GET /trouble?nodes=false&only=trouble")), &found); err != nil {
 			t.Fatal(err)
 		}
-		var got []string // in parentheses if the details are withheld
+		var got []string // findings whose details are withheld appear in parentheses
 		for _, f := range found.Findings {
 			if f.Command == "" && f.Text != "It is dark." {
 				f.Kind = "(" + f.Kind + ")"

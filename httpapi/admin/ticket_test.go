@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// Only the ticket that was issued opens a session. The claim is encoded here, so that mutations reach its JSON.
+// Only an unmodified ticket opens a session. The test encodes the claim itself, so that the fuzzer mutates its JSON.
 func FuzzTicket(f *testing.F) {
 	node, hash := newNode(), sha256.Sum256([]byte("hft_admin"))
 	node.settings.Access = raftfsm.PoliciesEnforce

@@ -76,6 +76,6 @@ func TestPlainAdminPortOnANetworkIsAdvice(t *testing.T) {
 				t.Errorf("got %+v", f)
 			}
 		}
-		p.wantFindings("root", "?nodes=false", "", 0) // doctor queues
+		p.wantFindings("root", "?nodes=false", "", 0) // the query that the "doctor queues" command sends
 	}
 }

@@ -60,7 +60,7 @@ func TestTopicSubscriptions(t *testing.T) {
 	}
 }
 
-// TestNextHasNoPassword: what a page goes on behind is shown, and has no secret.
+// The pagination cursor is visible to clients, so it must not contain an endpoint's password.
 func TestNextHasNoPassword(t *testing.T) {
 	node := newTopicNode()
 	for i := range node.listed {
@@ -82,7 +82,7 @@ func TestRotateSigningKey(t *testing.T) {
 	}
 }
 
-// The busiest topics have series of their own; the sums are whole.
+// Only the busiest topics get their own metric series. The totals still cover all topics.
 func TestMetricsCapTopics(t *testing.T) {
 	got := holdfastLines(call(t, newHandler(newTopicNode(), 1), http.MethodGet, "/metrics", "", http.StatusOK))
 	for _, want := range []string{

@@ -14,7 +14,7 @@ func TestSeveralMembersNeedPublicURL(t *testing.T) {
 		wantSubject string
 		want        int
 	}{
-		{3, "", "", "", 0}, // doctor queues
+		{3, "", "", "", 0}, // the query that the "doctor queues" command sends
 		{3, "", "&cluster=true", "c1", 1},
 		{3, "", "&cluster=true&account=" + own, "", 0},
 		{3, "", "&cluster=true&prefix=c", "", 0},

@@ -26,7 +26,7 @@ func (n *fakeNode) Checkups() (queues []*sqs.Checkup, _ []*sns.Checkup) {
 	return queues, nil
 }
 
-// View shows a state in which the queues have just lost as many messages as their counters say.
+// View calls f with a state in which each queue has just lost the number of messages given in its counters.
 func (n *fakeNode) View(f func(raftfsm.View)) {
 	m := raftfsm.NewShadow()
 	apply := func(c raftfsm.Command, bodies ...[]byte) raftfsm.Result {
@@ -55,7 +55,7 @@ func (n *fakeNode) View(f func(raftfsm.View)) {
 	m.View(f)
 }
 
-// newTroubledPort holds back sends, and has advice on a queue of each account.
+// newTroubledPort returns a port whose node is throttling sends and has advice about one queue in each account.
 func newTroubledPort(t *testing.T) *port {
 	p := newPort(t)
 	p.status.Members, p.status.Disk.ReserveBytes = nil, 0
@@ -144,7 +144,7 @@ func TestAPIURLForCommandsNeverNamesAmazon(t *testing.T) {
 	}
 }
 
-// laterPort is a port whose time can be moved.
+// laterPort is a port whose clock the test can advance.
 type laterPort struct {
 	*port
 	by sqs.Time

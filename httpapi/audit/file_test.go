@@ -67,8 +67,8 @@ func TestLineTornByACrash(t *testing.T) {
 	wantFiles(t, f, map[string]string{"log": "a\nto\nb\n"})
 }
 
-// A limit on the size of files cuts a write short, as a full disk does. It holds for the
-// whole process, so it lies far above what the test runner writes.
+// A file size limit truncates a write, as a full disk does. The limit applies to the whole process, so it is set far
+// above the size of anything that the test runner writes.
 func TestFullDiskLeavesWholeLines(t *testing.T) {
 	const start = 1 << 30
 	f := newFile(t, 0)

@@ -166,7 +166,7 @@ func TestCollections(t *testing.T) {
 	}
 }
 
-// A Document that is used again keeps nothing of the request before.
+// A reused Document retains nothing from the previous request.
 func TestDocumentAgain(t *testing.T) {
 	var d awsjson.Document
 	for _, body := range []string{`{"a":"\n","Int":[]}`, `{"b":1}`} {
@@ -182,8 +182,8 @@ func TestDocumentAgain(t *testing.T) {
 	}
 }
 
-// FuzzJSONRequest compares with encoding/json, which is laxer in two ways only:
-// it takes what is not UTF-8, and surrogates without their other half.
+// FuzzJSONRequest compares the parser with encoding/json, which is more lenient in only two ways: it accepts invalid
+// UTF-8 and unpaired surrogates.
 func FuzzJSONRequest(f *testing.F) {
 	for _, body := range []string{
 		`{"QueueUrl":"http://x/000000000000/q","MessageBody":"hello\r\n"}`, `{"a":"\ud83d\ude00"}`, `{"a":[1,2.5e-3,null,true]}`, ` `, `{"a":{"a":"b"}}`,
@@ -202,7 +202,7 @@ func FuzzJSONRequest(f *testing.F) {
 			t.Fatalf("got no error, want %v", wantErr)
 		}
 		if err != nil {
-			// A part of these only has other reasons for it.
+			// Only these inputs may be rejected even though encoding/json accepts them.
 			lax := !utf8.Valid(body) || len(body) > 64 || want == nil
 			var reason wire.ReadError
 			if wantErr == nil && !lax || !errors.As(err, &reason) {

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Pairs of bytes, since a borrow goes from one to the next: in a word, across two, and behind the last.
+// plainLength subtracts whole words, so a borrow can carry into the next byte. The test therefore tries every byte pair
+// within a word, across two words, and past the last full word.
 func TestPlainLengthOfEveryPair(t *testing.T) {
 	for _, at := range []int{0, 3, 7, 15} {
 		s := []byte(`aaaaaaaaaaaaaaaaaa"`)

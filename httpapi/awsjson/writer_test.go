@@ -43,7 +43,7 @@ func TestWriter(t *testing.T) {
 	}
 }
 
-// FuzzString has what was written read back by encoding/json.
+// FuzzString checks that encoding/json can read back the strings that Writer writes.
 func FuzzString(f *testing.F) {
 	f.Add("a\"\\\b\f\n\r\t\x00\x1f\x7fé😀\xff\u2028")
 	f.Add(strings.Repeat("a", 9) + "\n" + strings.Repeat("é", 9))

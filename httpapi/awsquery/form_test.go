@@ -62,8 +62,7 @@ func TestAddRefuses(t *testing.T) {
 	}
 }
 
-// TestLists numbers elements in all ways that clients do, and in some that only
-// an attacker would.
+// TestLists covers every way in which clients number list elements, and some that only an attacker would use.
 func TestLists(t *testing.T) {
 	for query, want := range map[string][]string{
 		"A.1=x&A.2=y":                   {"x", "y"},
@@ -86,7 +85,7 @@ func TestLists(t *testing.T) {
 	}
 }
 
-// What is no element is refused, never left out.
+// A malformed list element causes an error, and is never silently dropped.
 func TestListsRefused(t *testing.T) {
 	for _, query := range []string{
 		"A.0=x", "A.1=x&A.0=y", "A.-1=x&A.1=y", "A.1x=x&A.1=y", "A.=x&A.1=y", "A.99999999999999999999=x", "A=x&A.1=y", "A.member.1=x",
@@ -144,7 +143,7 @@ func TestTypes(t *testing.T) {
 	}
 }
 
-// A form that is used again keeps nothing of the request before.
+// A reused Form retains nothing from the previous request.
 func TestFormAgain(t *testing.T) {
 	var f awsquery.Form
 	for i := range 3 {
@@ -166,7 +165,7 @@ func TestFormAgain(t *testing.T) {
 	}
 }
 
-// FuzzQueryForm compares with net/url.
+// FuzzQueryForm compares the form parser with net/url.
 func FuzzQueryForm(f *testing.F) {
 	for _, query := range []string{
 		"Action=SendMessage&MessageBody=a+b%26", "A.1=x&A.2.B=y&A.2.C.3=z", "A.18446744073709551615=x", "a=%", "&=&a&a=b", "A.........=x",
@@ -184,7 +183,7 @@ func FuzzQueryForm(f *testing.F) {
 		in.Structs(list)
 		in.TextMap(textMap)
 		in.StructMap(textMap)
-		// net/url takes no semicolons.
+		// net/url rejects semicolons.
 		if strings.Contains(string(query), ";") {
 			return
 		}

@@ -53,7 +53,7 @@ func TestWriter(t *testing.T) {
 	}
 }
 
-// readable is what a text becomes when it goes through XML 1.0.
+// readable returns s with every character that XML 1.0 cannot represent replaced by U+FFFD.
 func readable(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xFFFE || r == 0xFFFF {
@@ -63,8 +63,8 @@ func readable(s string) string {
 	}, strings.ToValidUTF8(s, "\uFFFD"))
 }
 
-// FuzzText has what was written read back by encoding/xml. A carriage return
-// comes through: it decides the MD5 of a body.
+// FuzzText checks that encoding/xml can read back the text that Writer writes. Carriage returns must survive, because
+// they affect the MD5 of a message body.
 func FuzzText(f *testing.F) {
 	f.Add("a & <b> \"c\" 'd'\r\n\t\x00\x1f\x7fé😀\uFFFD\uFFFE\uFFFF\uF000\xff")
 	f.Add(strings.Repeat("a", 9) + "\r" + strings.Repeat("é", 9) + "&quot;]]>")

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/iam"
 )
 
-// oneOfThree is a node that has the members n2 and n3. Those are up that have a report.
+// oneOfThree is a node with the peers n2 and n3. A peer counts as up if reports has an entry for it.
 type oneOfThree struct {
 	admin.Node
 	reports []cluster.Report
@@ -53,7 +53,7 @@ func (n oneOfThree) Status() cluster.Status {
 func TestMayIRestartOne(t *testing.T) {
 	s := newSite(t)
 	s.get("/cluster").want(200, "A restart causes downtime", "purge-wait", "holdfast settings set")
-	n2 := cluster.Report{Name: "n2", Ready: true} // of an older program
+	n2 := cluster.Report{Name: "n2", Ready: true} // a report as an older release sends it
 	s.serve(s.newPort(withReports(n2, cluster.Report{Name: "n3", Ready: true})))
 	s.get("/cluster").want(200, "can be restarted one at a time")
 	s.serve(s.newPort(withReports(n2, cluster.Report{Name: "n3"})))

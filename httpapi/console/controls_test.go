@@ -111,7 +111,7 @@ func TestUnparkLinkDoesNotOutliveItsQueue(t *testing.T) {
 func TestParkedGroupsArePagedAndAllUnparked(t *testing.T) {
 	s := newSite(t)
 	q := s.newFIFOQueue()
-	const groups = 101 // more than one command unparks
+	const groups = 101 // more groups than a single command can unpark
 	for i := range groups {
 		q.sendToGroup(fmt.Sprint("g", i), "m")
 		s.apply(sqs.ParkGroup{Queue: q.key, GroupID: fmt.Sprint("g", i)})

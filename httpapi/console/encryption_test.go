@@ -28,7 +28,7 @@ func TestQueueCountsAsEncryptedOnlyIfAllMembersAre(t *testing.T) {
 	}{
 		{cluster.MemberStatus{Name: "n2", Up: true, Encrypted: true}, true},
 		{cluster.MemberStatus{Name: "n2", Up: true}, false},
-		{cluster.MemberStatus{Name: "n2"}, false}, // has never responded
+		{cluster.MemberStatus{Name: "n2"}, false}, // n2 has never responded
 	} {
 		s := newSite(t, func(c *admin.Config, _ *console.Config) { c.Node = twoMembers{c.Node.(*cluster.Node), tt.other} })
 		on, off, kms := s.queue("on"), s.queue("off", "SqsManagedSseEnabled", "false"), s.queue("kms", "KmsMasterKeyId", "key")

@@ -24,7 +24,7 @@ var (
 	formSelect   = regexp.MustCompile(`<select [^>]*name="(\w+)".*<option value="([^"]*)" selected`)
 )
 
-// submit sends a form as a browser would, after names and values were typed into it.
+// submit submits the form on p as a browser would. typed holds alternating field names and values to fill in.
 func (s *site) submit(p *page, typed ...string) *page {
 	form := url.Values{}
 	for _, control := range []*regexp.Regexp{formInput, formTextarea, formSelect} {
@@ -40,7 +40,7 @@ func (s *site) submit(p *page, typed ...string) *page {
 	return s.do("POST", s.admin+p.URL.RequestURI(), form.Encode(), "Content-Type", formType)
 }
 
-// state reads a route of the admin port.
+// state sends a GET request to the admin API and expects status 200.
 func (s *site) state(path string) *page {
 	s.t.Helper()
 	return s.do("GET", s.admin+path, "").want(200)
@@ -60,7 +60,7 @@ func TestCreateQueueForm(t *testing.T) {
 
 	rejected := s.submit(form, "Name", " orders.fifo ", "Type", "fifo", "ContentBasedDeduplication", "true", "VisibilityTimeout", "99999",
 		"DeadLetterQueue", "dead.fifo").want(400, "VisibilityTimeout.", "Nothing was changed")
-	for range 2 { // a double click
+	for range 2 { // simulates a double click
 		s.submit(rejected, "VisibilityTimeout", "60").want(200, "Created the queue orders.fifo")
 	}
 	s.state("/queues/"+ownAccount+"/orders.fifo").want(200, `"VisibilityTimeout":"60"`, `"ContentBasedDeduplication":"true"`, dead.arn, `maxReceiveCount\":5`)
@@ -127,7 +127,8 @@ func TestSubscribedQueueReceivesMessages(t *testing.T) {
 			s.post(newsPath+"/publish", url.Values{"message": {"hello"}}).want(200)
 			orders.holds("hello")
 			for _, q := range []siteQueue{orders, dead} {
-				// A needless first policy would lock other topics out.
+				// A queue gets a policy only if policies are enforced; otherwise the policy would needlessly lock out
+				// other topics.
 				if got, want := strings.Contains(s.state(q.path).HTML, newsARN), setting.Value == "enforce"; got != want {
 					t.Errorf("the policy of %s names the topic: got %v, want %v", q.key.Name, got, want)
 				}

@@ -46,7 +46,7 @@ func TestBusiestQueuesAreNotIdle(t *testing.T) {
 	s.skip(time.Minute)
 	s.get("/").want(200).lacks("No queues yet", "idle-")
 	s.queue("orders").send("x")
-	s.skip(2 * time.Minute) // its rates are those of the others again
+	s.skip(2 * time.Minute) // lets the queue's rates fall back to those of the idle queues
 	s.get("/").want(200, "Busiest queues", `/orders visible">1<`).lacks("idle-")
 	s.wantPollToFit("/")
 }

@@ -19,7 +19,7 @@ func (q siteQueue) show(body string) *page {
 	return q.s.get(q.path + "/messages/" + q.send(body)).want(200)
 }
 
-// followLast opens the last link of a page that has a text in its address.
+// followLast follows the last link on p whose URL contains text.
 func (s *site) followLast(p *page, text string) *page {
 	s.t.Helper()
 	links := regexp.MustCompile(`href="([^"]*`+regexp.QuoteMeta(text)+`[^"]*)"`).FindAllStringSubmatch(p.want(200, text).HTML, -1)

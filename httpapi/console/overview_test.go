@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// wantPollToFit fails unless a poll has the rows of the page, and a text for each live cell.
+// wantPollToFit checks that the JSON poll response for path has the same rows as the page, and a value for each live
+// cell.
 func (s *site) wantPollToFit(path string) {
 	s.t.Helper()
 	var poll struct {

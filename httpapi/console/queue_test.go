@@ -12,20 +12,20 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// testQueue is a queue of a site, as a client uses it.
+// testQueue is a queue on a test site, accessed as an SQS client would.
 type testQueue struct {
 	*site
 	name, page, arn string
 }
 
-// queue makes one. Attributes are names and values in turn.
+// queue creates a queue. The attributes are alternating names and values.
 func (s *site) queue(name string, attributes ...any) *testQueue {
 	s.t.Helper()
 	s.sqs("CreateQueue", fieldsOf("QueueName", name, "Attributes", fieldsOf(attributes...)))
 	return &testQueue{s, name, "/queues/" + ownAccount + "/" + name, "arn:aws:sqs:us-east-1:" + ownAccount + ":" + name}
 }
 
-// source makes a queue whose messages come to q after one receive.
+// source creates a queue that has q as its dead-letter queue, with a maxReceiveCount of 1.
 func (q *testQueue) source(name string) *testQueue {
 	return q.queue(name, "RedrivePolicy", `{"maxReceiveCount":1,"deadLetterTargetArn":"`+q.arn+`"}`)
 }
@@ -48,7 +48,7 @@ func (q *testQueue) send(body string, fields ...any) (id string) {
 	return q.call("SendMessage", append(fields, "MessageBody", body)...)["MessageId"].(string)
 }
 
-// fail is a consumer that gives back what it gets.
+// fail imitates a failing consumer: it receives the given number of times with a visibility timeout of zero.
 func (q *testQueue) fail(times int) {
 	for range times {
 		q.call("ReceiveMessage", "VisibilityTimeout", 0)

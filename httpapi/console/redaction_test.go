@@ -22,8 +22,8 @@ const (
 	ledgerPath    = "/topics/" + ownAccount + "/ledger.fifo"
 )
 
-// newSecretive has a webhook that rejects secretMessage and repeats it, a paused subscription, a
-// missing dead-letter queue and a replay. It returns the IDs of all subscriptions.
+// newSecretive returns a site and the IDs of its subscriptions. The site has a webhook that rejects secretMessage and
+// echoes it, a paused subscription, a missing dead-letter queue and a replay.
 func newSecretive(t *testing.T) (s *site, ids []string) {
 	s = newNews(t)
 	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -116,10 +116,10 @@ func TestAliasWorksOnlyOnTheAdminPort(t *testing.T) {
 	s.route("GET /jobs?arn="+alias, readToken...).want(200, alias, `"status":500`)
 	s.route("GET /jobs?after="+alias+"/0", readToken...).want(200, alias)
 	s.route("GET /subscriptions/"+alias+"/redrive", readToken...).want(200)
-	// A page that starts at a chosen place would reveal IDs by bisection.
+	// If callers could choose an arbitrary pagination cursor, they could discover IDs by bisection.
 	s.route(first+"&after="+url.QueryEscape(plain.Next), readToken...).want(400, "invalid after")
 	s.route("GET /jobs?after="+arn+"/0", readToken...).want(400, "invalid after")
-	for _, guess := range []string{"http://127.0.0.1:0", "http://127.0.0.1:a"} { // below and above any port or password
+	for _, guess := range []string{"http://127.0.0.1:0", "http://127.0.0.1:a"} { // these sort before and after any port or password
 		s.route(first+"&after="+url.QueryEscape("http alias-"+sns.SubscriptionID{}.String()+" "+guess), readToken...).want(200, alias)
 	}
 

@@ -49,7 +49,7 @@ func TestSignInLeadsBackToTheLink(t *testing.T) {
 	if got := s.get("/cluster?a=b&reloaded=1").want(200, "Members").URL.RawQuery; got != "a=b" {
 		t.Errorf("got the query %q, want it without the mark", got)
 	}
-	s.do("GET", s.admin+"/status", "").want(401) // the cookie is for pages
+	s.do("GET", s.admin+"/status", "").want(401) // the cookie is valid only for console pages
 
 	for _, next := range []string{"https://evil.example/", "//evil.example", `/\evil.example`, "/../status", "/%2e%2e/status", `/..\status`} {
 		s.stopAtRedirects()
@@ -79,7 +79,7 @@ func TestSecretTakesLoopbackOrTLS(t *testing.T) {
 func TestSignInEnds(t *testing.T) {
 	s := newSite(t)
 	user := s.signInAs(ownAccount, "holdfast:Read")
-	s.serve(s.newPort(asksEverybody)) // any node takes the cookie
+	s.serve(s.newPort(asksEverybody)) // any node accepts the cookie
 	s.poll("/").want(200)
 	s.changeIdentities(iam.SetKeyActive{Account: ownAccount, User: user, ID: user, Active: false})
 	s.poll("/").want(401)
@@ -110,7 +110,7 @@ func TestTicketCannotBeAltered(t *testing.T) {
 }
 
 func TestTicketIsForOneCluster(t *testing.T) {
-	first, second := newSite(t, asksEverybody), newSite(t, asksEverybody) // with the same root key
+	first, second := newSite(t, asksEverybody), newSite(t, asksEverybody) // both clusters have the same root key
 	ticket := first.browser.Jar.Cookies(first.post("/sign-in", rootForm("")).URL)[0].Value
 	second.get("/", "Accept", "application/json", "Cookie", "holdfast-"+second.node.Settings().ClusterID[:8]+"="+ticket).want(401, "session has expired")
 }
@@ -120,7 +120,7 @@ func TestWrongAttemptsAreLimitedAndAudited(t *testing.T) {
 	log := audit.New(&written, audit.Config{})
 	s := newSite(t, asksEverybody, func(c *admin.Config, _ *console.Config) { c.Audit = log })
 	for _, key := range []string{rootKey.ID, rootKey.ID, "", "unknown", rootKey.Secret} {
-		s.post("/sign-in", rootForm("")).want(200) // neither counts nor resets the count
+		s.post("/sign-in", rootForm("")).want(200) // a successful sign-in neither adds to nor resets the failure count
 		s.post("/sign-in", url.Values{"key": {key}, "secret": {"a guess"}}).want(401, "the secret is wrong").lacks("a guess")
 	}
 	s.post("/sign-in", rootForm("")).want(429, "try again in a minute")
@@ -160,7 +160,7 @@ func TestTokenNeedsARootKey(t *testing.T) {
 	s := newSite(t, asksEverybody, func(c *admin.Config, _ *console.Config) { c.RootKey = sigv4.Credentials{} })
 	s.addReadToken()
 	s.askForCode().want(401, "root key")
-	s.post("/sign-in", nil).want(401) // nor is the empty key one
+	s.post("/sign-in", nil).want(401) // an empty key is not accepted as the root key either
 }
 
 func TestLinkThroughABalancer(t *testing.T) {

@@ -32,14 +32,14 @@ const ownAccount = "000000000000"
 
 var rootKey = sigv4.Credentials{ID: "AKIAROOT", Secret: "secret of root"}
 
-// site is a real node with both ports, and a browser without scripts.
+// site is a real node with its API and admin ports, plus a client that acts as a browser without JavaScript.
 type site struct {
 	t          *testing.T
 	node       *cluster.Node
-	api, admin string // URLs
+	api, admin string // base URLs of the two ports
 	browser    *http.Client
 	apiServer  *httpapi.Server
-	skipped    atomic.Int64 // nanoseconds
+	skipped    atomic.Int64 // nanoseconds added to the node's clock by skip
 }
 
 // option changes how the admin port is set up.
@@ -75,7 +75,7 @@ func newSite(t *testing.T, options ...option) *site {
 	return s
 }
 
-// newPort is one more admin port of the node, which shares no memory with the others.
+// newPort returns an additional admin port for the node, which shares no memory with the other ports.
 func (s *site) newPort(options ...option) http.Handler {
 	log := slog.New(slog.NewTextHandler(s.t.Output(), nil))
 	routes := admin.Config{
@@ -90,7 +90,7 @@ func (s *site) newPort(options ...option) http.Handler {
 	return console.New(pages)
 }
 
-// serve has the browser go to this port from now on.
+// serve starts a server for port, and directs the browser's later requests to it.
 func (s *site) serve(port http.Handler) {
 	server := httptest.NewUnstartedServer(nil)
 	server.Config = &adminhttp.NewServer(port, 256).Server
@@ -115,7 +115,7 @@ func (s *site) await(what string, holds func() bool) {
 	}
 }
 
-// skip lets at least so much cluster time pass. That may run some ppm slow while it follows the
+// skip advances cluster time by at least d. It loops because cluster time may run a few ppm slow while it follows the
 // wall clock, so one step can fall short.
 func (s *site) skip(d time.Duration) {
 	for end := s.node.Now().Add(d); d > 0; d = end.Sub(s.node.Now()) {
@@ -135,7 +135,8 @@ func (s *site) changeIdentities(changes ...iam.Change) {
 	s.apply(iam.Update{Changes: changes})
 }
 
-// signInAs goes on as a new user who is allowed these actions. It returns its name, which is also the id of its key.
+// signInAs signs in as a new user who is allowed the given actions. It returns the user's name, which is also its key
+// ID.
 func (s *site) signInAs(account string, actions ...string) string {
 	s.t.Helper()
 	if account != ownAccount && s.node.Identities().Account(account) == nil {
@@ -176,13 +177,13 @@ func (s *site) sns(action string, namesAndValues ...string) (xml string) {
 	return s.do("POST", s.api, form.Encode(), "Content-Type", formType, "Authorization", anySignature).want(200).HTML
 }
 
-// get opens a path of the console. Headers are names and values in turn.
+// get requests a console path. The headers are alternating names and values.
 func (s *site) get(path string, headers ...string) *page {
 	s.t.Helper()
 	return s.do("GET", s.admin+"/console"+path, "", headers...)
 }
 
-// poll asks as the script does.
+// poll requests path as JSON, as the console's JavaScript does.
 func (s *site) poll(path string) *page {
 	s.t.Helper()
 	return s.get(path, "Accept", "application/json")
@@ -209,7 +210,7 @@ func (s *site) do(method, address, body string, headers ...string) *page {
 	return &page{s.t, response.Request.URL, response.StatusCode, response.Header, string(text)}
 }
 
-// page is an answer, after all redirects.
+// page is the final response after all redirects.
 type page struct {
 	t      *testing.T
 	URL    *url.URL
@@ -218,7 +219,7 @@ type page struct {
 	HTML   string
 }
 
-// want looks for texts as they are written in the HTML, or as they read.
+// want checks the status, and that the page contains each text, either literally or after HTML unescaping.
 func (p *page) want(status int, texts ...string) *page {
 	p.t.Helper()
 	if p.Status != status {
@@ -232,7 +233,7 @@ func (p *page) want(status int, texts ...string) *page {
 	return p
 }
 
-// lacks goes by the HTML as it is written, so that it tells markup from text.
+// lacks checks that the page contains none of the texts. It searches the raw HTML, so escaped markup does not match.
 func (p *page) lacks(texts ...string) *page {
 	p.t.Helper()
 	for _, text := range texts {

@@ -24,7 +24,7 @@ const (
 	queuesAt = "arn:aws:sqs:us-east-1:" + ownAccount + ":"
 )
 
-// newNews has the topic news, whose queue sport takes the messages of that kind.
+// newNews returns a site with the topic "news" and a subscribed queue "sport" that filters on the attribute "kind".
 func newNews(t *testing.T, options ...option) *site {
 	s := newSite(t, options...)
 	s.sns("CreateTopic", "Name", "news", "Tags.member.1.Key", "team", "Tags.member.1.Value", "desk")
@@ -169,7 +169,7 @@ func TestPasswordOfAnEndpointNeverShows(t *testing.T) {
 		Endpoint: strings.Replace(endpoint.URL, "//", "//ann:hunter2@", 1),
 	})
 	s.await("an answer", func() bool { d, _ := s.node.Deliveries(key); return d.LastFailure.Status != 0 })
-	s.apply(sns.PauseSubscription{Subscription: key, Paused: true}) // so that its retries do not run out
+	s.apply(sns.PauseSubscription{Subscription: key, Paused: true}) // pause the subscription so that it does not exhaust its retries
 	for _, p := range []*page{
 		s.get(newsPath).want(200, "503 <i>down", "Pending deliveries", "topic resume "+newsARN+":"+key.ID.String()+" --admin "+s.admin),
 		s.get(newsPath + "/deliveries"),
@@ -193,7 +193,7 @@ func TestDeadLettersOfASubscriptionAreRedriven(t *testing.T) {
 	dead.holds("early")
 
 	s.get(dead.path).want(200, ">Start DLQ redrive</a>")
-	s.skip(time.Minute) // until the findings are recomputed
+	s.skip(time.Minute) // long enough for the findings to be recomputed
 	form := s.click(s.click(s.get("/"), "Start DLQ redrive").lacks("source queue"), "Redrive subscription…").want(200, "not started")
 	s.confirm(form, "rate", "10001").want(400, `value="10001"`)
 	s.confirm(form).want(200)

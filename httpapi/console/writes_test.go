@@ -22,7 +22,6 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// siteQueue is a queue of a site.
 type siteQueue struct {
 	s    *site
 	key  sqs.QueueKey
@@ -36,7 +35,7 @@ func (s *site) newQueue(name string, attributes map[string]string) siteQueue {
 
 func (q siteQueue) arn() string { return "arn:aws:sqs:us-east-1:" + ownAccount + ":" + q.key.Name }
 
-// newSource makes a queue whose dead letters come here.
+// newSource creates a queue that has q as its dead-letter queue.
 func (q siteQueue) newSource(name string) siteQueue {
 	return q.s.newQueue(name, map[string]string{"RedrivePolicy": `{"maxReceiveCount":1,"deadLetterTargetArn":"` + q.arn() + `"}`})
 }
@@ -54,7 +53,7 @@ func (q siteQueue) receive(seconds int) {
 	q.call("ReceiveMessage", map[string]any{"VisibilityTimeout": seconds})
 }
 
-// fail makes dead letters.
+// fail sends each body and receives it until it moves to the dead-letter queue.
 func (q siteQueue) fail(bodies ...string) {
 	for _, body := range bodies {
 		q.send(body)
@@ -86,7 +85,7 @@ func (q siteQueue) holds(want ...string) {
 	}
 }
 
-// ticked is the query for all its messages, the newest first.
+// ticked returns the query string that selects all messages in q, newest first.
 func (q siteQueue) ticked() string {
 	query := url.Values{}
 	for _, m := range slices.Backward(q.peek()) {
@@ -98,7 +97,7 @@ func (q siteQueue) ticked() string {
 
 var filledInput = regexp.MustCompile(`<input [^>]*name="(\w+)" value="([^"]*)"`)
 
-// confirm sends the form of a page, with names and values typed into it.
+// confirm submits the form on p. typed holds alternating field names and values to fill in.
 func (s *site) confirm(p *page, typed ...string) *page {
 	form := url.Values{}
 	for _, input := range filledInput.FindAllStringSubmatch(p.content(), -1) {
@@ -110,7 +109,7 @@ func (s *site) confirm(p *page, typed ...string) *page {
 	return s.do("POST", s.admin+p.URL.RequestURI(), form.Encode(), "Content-Type", formType)
 }
 
-// confirmTwice is a double click whose requests reach two ports.
+// confirmTwice simulates a double click whose two requests reach different admin ports.
 func (s *site) confirmTwice(p *page, typed ...string) *page {
 	s.t.Helper()
 	first := s.confirm(p, typed...).want(200, `role="status"`, "View queue").lacks("Raft index")
@@ -278,7 +277,7 @@ func TestWritesAreAudited(t *testing.T) {
 	}
 }
 
-// fadingNode loses its majority after one change.
+// fadingNode is a node that loses quorum after one change.
 type fadingNode struct {
 	admin.Node
 	lost atomic.Bool

@@ -15,10 +15,10 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// fakeNode names its queues and topics by their places.
+// fakeNode names each of its queues and topics after its slice index.
 type fakeNode struct {
 	now       clustertime.Time
-	createdAt clustertime.Time // of every queue
+	createdAt clustertime.Time // creation time of every queue
 	queues    []sqs.QueueCensus
 	topics    []sns.TopicCensus
 	jobs      []sns.JobCensus
@@ -57,7 +57,7 @@ func (n *fakeNode) minute(r *Recorder) {
 	r.Sample()
 }
 
-// wantPast looks at one metric of a queue, without the point of now.
+// wantPast checks the recorded values of one queue metric, excluding the point for the current time.
 func wantPast(t *testing.T, r *Recorder, queue int, metric string, want any, partial bool) {
 	t.Helper()
 	record, _ := r.Queue(sqs.QueueKey{Name: strconv.Itoa(queue)})
@@ -153,7 +153,7 @@ func TestIdleNodeIsReadOnceAMinute(t *testing.T) {
 	})
 }
 
-// realQueues has the census of a real state.
+// realQueues is a fakeNode whose queue statistics come from a real sqs.State.
 type realQueues struct {
 	fakeNode
 	state *sqs.State
@@ -161,7 +161,7 @@ type realQueues struct {
 
 func (n *realQueues) Queues() []sqs.QueueCensus { return n.state.Census(n.now) }
 
-// BenchmarkIdleMinute is all that history costs a node with 10,000 idle queues in a minute.
+// BenchmarkIdleMinute measures the cost of recording one minute of history on a node with 10,000 idle queues.
 func BenchmarkIdleMinute(b *testing.B) {
 	n := &realQueues{state: sqs.New()}
 	for i := range 10_000 {
@@ -221,7 +221,7 @@ func TestTotalsOfManyQueuesShareACensus(t *testing.T) {
 	n.now = n.now.Add(500 * time.Millisecond)
 	want(0, 500*time.Millisecond, 1)
 
-	// Counters from before a round would seem to have wrapped.
+	// Cached totals must not be reused after a sample: their counters would appear to have wrapped around.
 	n.queues[0].Sent = 80
 	r.Sample()
 	before := n.censuses.Load()

@@ -42,7 +42,7 @@ func (n *memoryNode) apply(ctx context.Context, text []byte) ([]string, error) {
 	return report.Changes, err
 }
 
-// Once a file is applied, neither the file nor an export of the result changes anything.
+// After a file is applied, applying it again or applying an export of the result must change nothing.
 func FuzzApply(f *testing.F) {
 	const document = `{"Statement":{"Effect":"Allow","Action":"sqs:*","Resource":"*"}}`
 	f.Add([]byte(`{"accounts":[{"id":"000000000000"}]}`))
@@ -60,7 +60,7 @@ func FuzzApply(f *testing.F) {
 		}
 		var exported bytes.Buffer
 		encoder := json.NewEncoder(&exported)
-		encoder.SetEscapeHTML(false) // like the admin port
+		encoder.SetEscapeHTML(false) // matches the admin port's encoding
 		if err := encoder.Encode(identityfile.Export(node.state)); err != nil {
 			t.Fatal(err)
 		}

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/policy"
 )
 
-// TestCacheChangesNoResponse has enough subjects for many to share a slot.
+// TestCacheChangesNoResponse uses enough distinct requests that many of them collide in a cache slot.
 func TestCacheChangesNoResponse(t *testing.T) {
 	d, err := policy.Parse(`{"Statement":[
 		{"Effect":"Allow","Principal":"*","Action":"sqs:Send*","Resource":["*1","*2"]},

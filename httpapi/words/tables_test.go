@@ -12,10 +12,10 @@ import (
 	"testing"
 )
 
-// TestTables holds the tables against the source: every reason has words, and whoever
-// refuses with it gives as many arguments as they show.
+// TestTables checks the message tables against the source code: every error reason has a message text, and every call
+// that uses a reason passes as many arguments as that text has placeholders.
 func TestTables(t *testing.T) {
-	shown := map[string]int{} // by the name of the constant
+	shown := map[string]int{} // placeholder count, keyed by the name of the Reason constant
 	for reason, text := range sqsTexts {
 		shown["sqs.Reason"+string(reason)] = countArgs(t, text, "handle")
 	}
@@ -48,7 +48,8 @@ func TestTables(t *testing.T) {
 
 var braces = regexp.MustCompile(`\{[^}]*\}?`)
 
-// countArgs counts the arguments of a text, which may have the names in braces too.
+// countArgs returns the number of numbered placeholders in text. The only other placeholders allowed are those in
+// names.
 func countArgs(t *testing.T, text string, names ...string) int {
 	t.Helper()
 	n := 0
@@ -63,17 +64,17 @@ func countArgs(t *testing.T, text string, names ...string) int {
 	return n
 }
 
-// addedArgs are the methods of the JSON scanner that add arguments of their own.
+// addedArgs maps JSON scanner methods to the number of error arguments that they add themselves.
 var addedArgs = map[string]int{"unexpected": 2, "inNumber": 2}
 
-// refusalsInSource lists for each reason how many arguments follow it in calls.
+// refusalsInSource returns, for each error reason, the number of arguments that each call site passes with it.
 func refusalsInSource(t *testing.T) map[string][]int {
 	t.Helper()
 	given := map[string][]int{}
 	for _, file := range parseSource(t) {
 		note := func(e ast.Expr, counts ...int) {
 			owner, name := qualified(file, e)
-			if owner == "jsonscan" { // sns exports its reasons
+			if owner == "jsonscan" { // package sns re-exports jsonscan's reasons
 				owner = "sns"
 			}
 			if (owner == "sqs" || owner == "sns" || owner == "iam") && strings.HasPrefix(name, "Reason") && name != "Reason" {
@@ -97,7 +98,7 @@ func refusalsInSource(t *testing.T) map[string][]int {
 	return given
 }
 
-// qualified splits a name at its dot; one without belongs to the file's package.
+// qualified splits an identifier into its qualifier and name. An unqualified identifier belongs to the file's package.
 func qualified(file *ast.File, e ast.Expr) (owner, name string) {
 	switch e := e.(type) {
 	case *ast.Ident:

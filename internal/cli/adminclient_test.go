@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// TestNoName: the name of a queue that cannot be is wrong usage, before any node is asked.
+// An invalid queue name is a usage error, which is reported before any node is contacted.
 func TestNoName(t *testing.T) {
 	for _, args := range [][]string{
 		{"queue", "show", ""}, {"queue", "peek", "a/b"}, {"queue", "purge", ""}, {"queue", "tail", ".."}, {"queue", "redrive", ""},

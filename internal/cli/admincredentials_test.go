@@ -20,7 +20,8 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// withoutCredentials hides those of whoever runs the test, and returns the folder of its AWS files.
+// withoutCredentials hides the AWS credentials of the user running the test, and returns the directory that now holds
+// the AWS configuration files.
 func withoutCredentials(t *testing.T) string {
 	directory := t.TempDir()
 	setVariables(t, "AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY= AWS_PROFILE=")
@@ -36,8 +37,8 @@ func setVariables(t *testing.T, assignments string) {
 	}
 }
 
-// serveGuarded starts a node whose admin port asks everybody while its API port is open. The
-// commands of the test have its root key.
+// serveGuarded starts a node whose admin port always requires authentication, while its API port is open. The test's
+// commands use the node's root key.
 func serveGuarded(t *testing.T) (s *served, directory string) {
 	directory = withoutCredentials(t)
 	secret := filepath.Join(directory, "root")

@@ -19,8 +19,8 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// deadAdmin returns the URL of an admin port that has stopped. Its loopback port is not one that
-// the kernel hands out, so no other test can start listening on it.
+// deadAdmin returns the URL of an admin port on which nothing listens. The kernel never assigns port 1 automatically,
+// so no other test can start listening on it.
 func deadAdmin() string { return "http://127.0.0.1:1" }
 
 // withAdmins returns the context of a command whose --admin lists urls.

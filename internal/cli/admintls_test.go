@@ -55,7 +55,7 @@ func TestAdminTLSMistakesAreExplained(t *testing.T) {
 	dir := t.TempDir()
 	flags := adminTLSFlags(t, dir, "127.0.0.1")
 	secure := serve(t, t.TempDir(), flags...)
-	plain := serve(t, t.TempDir(), "--tls-cert", flags[1], "--tls-key", flags[3]) // API TLS leaves the admin port alone
+	plain := serve(t, t.TempDir(), "--tls-cert", flags[1], "--tls-key", flags[3]) // TLS on the API port does not affect the admin port
 	command(t, 0, "status", "--admin", plain.Admin)
 
 	for _, line := range []string{"status", "token remove x", "snapshot save " + filepath.Join(dir, "backup")} {
@@ -133,7 +133,7 @@ func TestUnfinishedHandshakesCountAgainstTheConnectionLimit(t *testing.T) {
 		conn.Write([]byte{22, 3, 1}) // the start of a ClientHello
 	}
 	command(t, 0, "status", "--admin", s.Admin)
-	// An eviction closes the socket under the handshake, which a timeout does not.
+	// This error shows that a connection was evicted in mid-handshake; a timeout would log a different error.
 	waitForLog(t, s, net.ErrClosed.Error())
 }
 

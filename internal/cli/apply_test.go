@@ -37,7 +37,7 @@ func resourcesFile(t *testing.T, text string) string {
 	return path
 }
 
-// apply runs holdfast apply with a file of that text, and returns its output.
+// apply runs "holdfast apply" on a file containing text, and returns the output.
 func (s *served) apply(code int, text string, flags ...string) string {
 	s.t.Helper()
 	return command(s.t, code, append([]string{"apply", "--admin", s.Admin, resourcesFile(s.t, text)}, flags...)...)
@@ -50,7 +50,7 @@ func (s *served) expectApply(text, want string, flags ...string) {
 	}
 }
 
-// operatorClients go through the admin port.
+// operatorClients returns AWS clients that send their requests through the admin port.
 func (s *served) operatorClients() *awsclient.Clients {
 	s.t.Helper()
 	clients, err := adminclient.AWSClients(&cmdutil.Console{Ctx: s.t.Context()}, s.Admin, "")
@@ -101,10 +101,10 @@ update subscription events -> orders: RawMessageDelivery "true" -> "false"
 
 	s.expectApply("queues: {orders: {}}", "0 created, 0 updated, 1 unchanged\n")
 	checkSaid(t, s.apply(0, ""), "0 created, 0 updated, 0 unchanged", "declares no resources")
-	s.expectApply(changed, "0 created, 0 updated, 4 unchanged\n") // the shorter files have deleted and reset nothing
+	s.expectApply(changed, "0 created, 0 updated, 4 unchanged\n") // applying the shorter files deleted and reset nothing
 }
 
-// Each kind of attribute is created, read back as equal, changed, and removed.
+// The test creates each kind of attribute, checks that it reads back unchanged, then modifies and removes it.
 func TestApplyConvergesOnEveryKindOfAttribute(t *testing.T) {
 	const (
 		full = `
@@ -185,7 +185,7 @@ func TestApplyLosesNoPolicyStatement(t *testing.T) {
 	s := serve(t, t.TempDir(), "--queue-policies", "enforce")
 	const own = `{"Sid":"own","Effect":"Allow","Principal":{"AWS":"111122223333"},"Action":"sqs:SendMessage","Resource":"*"}`
 	createQueue(t, s, "shared", map[string]string{"Policy": `{"Statement":[` + own + `]}`})
-	const topics = 12 // a policy may have only ten conditions
+	const topics = 12 // more than the ten conditions that a policy may have
 	var applies sync.WaitGroup
 	for i := range topics {
 		applies.Go(func() { s.apply(0, subscribing(fmt.Sprint("t", i), "shared")) })

@@ -75,7 +75,7 @@ func TestAWSRouteValidatesAuthorizesAndAuditsLikeTheAPI(t *testing.T) {
 	if err != nil || *topic.TopicArn != c.TopicARN("events") {
 		t.Fatalf("got %+v, %v, want %s", topic, err, c.TopicARN("events"))
 	}
-	large := strings.Repeat(`"`, 1<<20) // twice as long in JSON
+	large := strings.Repeat(`"`, 1<<20) // JSON escaping doubles the size
 	if err := sendThrough(ctx, c, "orders", large); err != nil {
 		t.Fatal(err)
 	}
@@ -103,8 +103,8 @@ func TestAWSRouteValidatesAuthorizesAndAuditsLikeTheAPI(t *testing.T) {
 	}
 	for words, want := range map[string]int{
 		`"eventName":"CreateQueue" "type":"Root" "sourceIPAddress":"127.0.0.1"`: 2,
-		`"eventName":"SendMessage" "userName":"app"`:                            1, // the denial; data events are off
-		`"eventName":"CallAPI"`:                                                 2, // the two bad accounts
+		`"eventName":"SendMessage" "userName":"app"`:                            1, // only the denied send is logged, because data events are off
+		`"eventName":"CallAPI"`:                                                 2, // the two calls with an invalid account
 	} {
 		if got := countLinesWith(string(events), strings.Fields(words)); got != want {
 			t.Errorf("got %d audit events with %s, want %d:\n%s", got, words, want, events)

@@ -43,7 +43,7 @@ func TestCert(t *testing.T) {
 	}
 }
 
-// Neither command replaces a file, and one that fails leaves none.
+// Neither "cert ca" nor "cert node" overwrites a file, and a failed command leaves no file behind.
 func TestCertReplacesNothing(t *testing.T) {
 	dir := t.TempDir()
 	command(t, 0, "cert", "ca", "--dir", dir)

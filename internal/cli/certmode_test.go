@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// A service user who is given only the private keys must be able to read the certificates.
-// The umask belongs to the process, so this test is not parallel.
+// A service account that is given ownership of only the private keys must still be able to read the certificates. The
+// test is not parallel, because the umask is process-wide.
 func TestCertificatesArePublicAndSecretsPrivate(t *testing.T) {
 	for _, umask := range []int{0, 0o022, 0o077} {
 		dir := filepath.Join(t.TempDir(), "etc", "certs")

@@ -19,12 +19,12 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// TestCommandLine runs the lines of testdata/commandline and compares exit code
-// and output. What is on stderr is marked as such.
+// TestCommandLine runs each command line in testdata/commandline, and compares its exit code and output. Output on
+// stderr is labelled as such.
 func TestCommandLine(t *testing.T) {
 	t.Setenv("COLUMNS", "100")
 	datadriven.RunTest(t, "testdata/commandline", func(t *testing.T, d *datadriven.TestData) string {
-		ctx, cancel := context.WithTimeout(t.Context(), timeout) // none of them should serve
+		ctx, cancel := context.WithTimeout(t.Context(), timeout) // in case a command unexpectedly starts a server
 		defer cancel()
 		var stdout, stderr bytes.Buffer
 		code := Run(ctx, strings.Fields(d.Input), strings.NewReader(""), &stdout, &stderr)
@@ -47,7 +47,7 @@ func TestHelpAsAWord(t *testing.T) {
 	}
 }
 
-// newTestParser is a parser whose grammar the test can look at.
+// newTestParser returns the command-line parser and its grammar, for tests to inspect.
 func newTestParser(t *testing.T) (*kong.Kong, *grammar) {
 	t.Helper()
 	g := &grammar{}
@@ -75,22 +75,22 @@ func TestEveryFlagHasAnEnvironmentTwin(t *testing.T) {
 				continue
 			}
 			if command.Name == "bench" && flag.Name == "json" {
-				continue // a file here, yes or no everywhere else: HOLDFAST_BENCH_JSON
+				continue // bench's --json is a file name rather than a boolean, so it uses HOLDFAST_BENCH_JSON
 			}
 			if command.Name == "trace" && flag.Name == "data" && slices.Equal(flag.Envs, []string{"HOLDFAST_TRACE_DATA"}) {
-				continue // HOLDFAST_DATA is that of the running node, which would not be asked
+				continue // HOLDFAST_DATA would make trace read the directory instead of querying the running node
 			}
 			if twin := "HOLDFAST_" + strings.ToUpper(command.Name) + "_LIMIT"; flag.Name == "limit" && slices.Equal(flag.Envs, []string{twin}) {
-				continue // the limits of peek and redrive have nothing in common
+				continue // --limit means different things to peek and redrive, so each has its own variable
 			}
 			if command.Path() == "doctor all" && flag.Name == "limit" && slices.Equal(flag.Envs, []string{"HOLDFAST_QUEUES_LIMIT"}) {
-				continue // it has the flags of doctor queues
+				continue // "doctor all" shares the flags of "doctor queues"
 			}
 			if command.Name == "jobs" && flag.Name == "state" && slices.Equal(flag.Envs, []string{"HOLDFAST_JOBS_STATE"}) {
-				continue // nor have the states of messages and of jobs
+				continue // job states differ from message states, so --state has its own variable here
 			}
 			want := "HOLDFAST_" + strings.ToUpper(strings.ReplaceAll(flag.Name, "-", "_"))
-			if command.Name == "work" && flag.Name != "endpoint" && flag.Name != "json" { // its commands inherit the variables
+			if command.Name == "work" && flag.Name != "endpoint" && flag.Name != "json" { // prefixed, because child processes inherit them
 				want = strings.Replace(want, "_", "_WORK_", 1)
 			}
 			if len(flag.Envs) != 1 || flag.Envs[0] != want {
@@ -183,12 +183,12 @@ func TestConfigFileErrors(t *testing.T) {
 	}
 }
 
-// An account of digits only would lose its zeros if it went through a number.
+// An account ID would lose its leading zeros if the config file were parsed as numbers.
 func TestConfigFileKeepsText(t *testing.T) {
 	expectFlag(t, "account", "000000000012", "--config", writeConfig(t, "account: 000000000012"))
 }
 
-// What --print-config prints is a config file that gives the same.
+// The output of --print-config is a valid config file that yields the same configuration.
 func TestPrintConfigIsAConfigFile(t *testing.T) {
 	first := printConfig(t, "--memory", "3GiB", "--trusted-proxy", "10.0.0.0/8,::1/128", "--insecure", "--listen", ":1")
 	file := filepath.Join(t.TempDir(), "holdfast.json")
@@ -211,7 +211,7 @@ func printConfig(t *testing.T, args ...string) string {
 func TestByteSize(t *testing.T) {
 	tests := []struct {
 		text string
-		want cmdutil.ByteSize // -1: an error
+		want cmdutil.ByteSize // -1 means that parsing must fail
 	}{
 		{"0", 0},
 		{"1024", 1 << 10},

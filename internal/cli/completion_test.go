@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// silentPort is an address that takes connections and never answers.
+// silentPort returns the address of a port that accepts connections but never responds.
 func silentPort(t *testing.T) string {
 	t.Helper()
 	port, err := net.Listen("tcp", "127.0.0.1:0")

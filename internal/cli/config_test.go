@@ -22,7 +22,7 @@ func writeConfig(t *testing.T, text string) string {
 	return path
 }
 
-// expectFlag checks the value that a flag of serve ends up with.
+// expectFlag checks the effective value of a serve flag, given the command-line arguments.
 func expectFlag(t *testing.T, name, want string, args ...string) {
 	t.Helper()
 	var flags map[string]any

@@ -23,7 +23,7 @@ func wantMentioned(t *testing.T, text string, parts ...string) {
 
 func TestQueueRedriveStopsOnReturn(t *testing.T) {
 	t.Parallel()
-	const messages = 60 // a minute at the rate of the task
+	const messages = 60 // takes a minute to move at the task's rate
 	s := serve(t, t.TempDir())
 	createQueue(t, s, "dead", nil)
 	orders := createQueue(t, s, "orders", map[string]string{
@@ -49,7 +49,7 @@ func TestQueueRedriveStopsOnReturn(t *testing.T) {
 	wantMentioned(t, <-said, "of 60 moved, ", " dead-lettered again\n", "--stop-on-return", "messages remain in queue dead")
 }
 
-// Of three copies one is purged, one goes with its queue, and one stays.
+// A publish reaches three queues. One queue is purged, one is deleted, and one keeps its copy of the message.
 func TestCopiesOfAPublishAreAccountedFor(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir())

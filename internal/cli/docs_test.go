@@ -75,7 +75,8 @@ func TestDocsListExitCodes(t *testing.T) {
 	doctable.Check(t, operationsPage, "exit codes", rows)
 }
 
-// Reasons are sentences and have no list, so this finds only those that are gone or reworded.
+// The reasons that a node reports are free text with no central list, so this test detects only documented reasons that
+// were removed or reworded, not undocumented ones.
 func TestDocsQuoteReasons(t *testing.T) {
 	source := sourceOf(t, "cluster") + sourceOf(t, "cluster/keyring") + sourceOf(t, "internal/cli/servecmd")
 	for reason := range doctable.Column(t, operationsPage, "reasons", 0) {
@@ -85,7 +86,7 @@ func TestDocsQuoteReasons(t *testing.T) {
 	}
 }
 
-// sourceOf is the text of a package without its tests.
+// sourceOf returns the concatenated source code of a package, excluding its tests.
 func sourceOf(t *testing.T, directory string) string {
 	t.Helper()
 	files, _ := filepath.Glob(filepath.Join("../..", directory, "*.go"))

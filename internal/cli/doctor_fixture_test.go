@@ -21,7 +21,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// patient is a node with both ports, whose time passes only when the test says so.
+// patient is a node with API and admin ports whose clock advances only when the test calls pass.
 type patient struct {
 	*served
 	sns     *sns.Client
@@ -82,10 +82,10 @@ func (p *patient) await(what string, holds func() bool) {
 
 func (p *patient) pass(d time.Duration) {
 	p.elapsed.Add(int64(d))
-	p.node.Now() // it compares its two clocks now, not halfway through the next step
+	p.node.Now() // makes the node compare its two clocks now, rather than halfway through the next step
 }
 
-// doctor returns what holdfast doctor queues prints.
+// doctor returns the output of "holdfast doctor queues".
 func (p *patient) doctor() string {
 	p.t.Helper()
 	var stdout, stderr bytes.Buffer
@@ -95,7 +95,7 @@ func (p *patient) doctor() string {
 	return stdout.String()
 }
 
-// prescription is the line that doctor prints as the command of the first finding of a kind.
+// prescription returns the command that doctor suggests for the first finding of the given kind.
 func (p *patient) prescription(kind string) string {
 	p.t.Helper()
 	printed := p.doctor()
@@ -106,7 +106,7 @@ func (p *patient) prescription(kind string) string {
 	return match[1]
 }
 
-// cure pastes the command of a finding into a shell, after which the finding must be gone.
+// cure runs the command that doctor suggests for a finding, and checks that the finding disappears.
 func (p *patient) cure(kind string) {
 	p.t.Helper()
 	line := p.prescription(kind)
@@ -116,7 +116,7 @@ func (p *patient) cure(kind string) {
 	}
 }
 
-// shell has a real shell split the line into holdfast commands, and runs those in this process.
+// shell uses a real shell to split line into holdfast commands, and then runs them in this process.
 func (p *patient) shell(line string) (output string) {
 	p.t.Helper()
 	words, err := exec.CommandContext(p.t.Context(), "sh", "-c", `PATH=; holdfast() { printf '%s\t' "$@"; echo; }; `+line).CombinedOutput()

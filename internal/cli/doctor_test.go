@@ -23,10 +23,10 @@ func (p *patient) deleteQueue(url string) {
 	p.t.Helper()
 	_, err := p.SQS.DeleteQueue(p.t.Context(), &sqs.DeleteQueueInput{QueueUrl: &url})
 	p.must(err)
-	p.pass(2 * time.Minute) // the name is free again
+	p.pass(2 * time.Minute) // wait until the queue name can be reused
 }
 
-// topicInto makes a topic that sends to a queue, and returns what publishes to it.
+// topicInto creates a topic with a subscribed queue, and returns a function that publishes to the topic.
 func (p *patient) topicInto(name, queue string) (publish func()) {
 	p.t.Helper()
 	topic := createTopic(p.t, p.sns, name, nil)

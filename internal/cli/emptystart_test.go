@@ -11,7 +11,7 @@ import (
 )
 
 func TestEmptyStartIsTheFirstLine(t *testing.T) {
-	t.Setenv("HOLDFAST_MISSPELT", "1") // which is warned of
+	t.Setenv("HOLDFAST_MISSPELT", "1") // an unknown variable, which causes a warning in the log
 	for _, flags := range [][]string{nil, {"--log-level", "error", "--log-format", "text"}} {
 		here := t.TempDir()
 		t.Chdir(here)

@@ -29,7 +29,7 @@ const (
 	fingerprint1 = "72cd6e8422c407fb"
 )
 
-// masterKeyArgs names a file with the given keys, each of which repeats one byte.
+// masterKeyArgs writes a master key file and returns the flag that names it. Each key is one byte of keys, repeated.
 func masterKeyArgs(t *testing.T, keys ...byte) []string {
 	t.Helper()
 	path, text := filepath.Join(t.TempDir(), "master.key"), ""
@@ -50,7 +50,7 @@ func failedStart(t *testing.T, code int, data string, args ...string) string {
 	return command(t, code, append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"}, args...)...)
 }
 
-// filesBelow maps the path of each file to its contents.
+// filesBelow returns the contents of every file under root, keyed by path.
 func filesBelow(t *testing.T, root string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -69,7 +69,7 @@ func filesBelow(t *testing.T, root string) map[string]string {
 
 var plaintextMarkers = []string{"marker-queue", "marker-body", "marker-attribute", "marker-password"}
 
-// storeMarkers returns the ID of the message that holds some of them.
+// storeMarkers stores the strings in plaintextMarkers on the node, and returns the ID of the message that it sends.
 func storeMarkers(t *testing.T, s *served) (messageID string) {
 	t.Helper()
 	queue := createQueue(t, s, "marker-queue", nil)
@@ -104,7 +104,7 @@ func TestOnlyEncryptedBackupsHideTheirContents(t *testing.T) {
 		keys := masterKeyArgs(t, 0)
 		s := serve(t, data, append(keys, fmt.Sprint("--encrypt=", encrypt))...)
 		storeMarkers(t, s)
-		send(t, s, createQueue(t, s, "large", nil), strings.Repeat("marker-body", 20_000)) // several chunks
+		send(t, s, createQueue(t, s, "large", nil), strings.Repeat("marker-body", 20_000)) // large enough to span several encrypted chunks
 		if got := command(t, 0, "snapshot", "save", manual, "--admin", s.Admin); strings.HasSuffix(got, ", encrypted\n") != encrypt {
 			t.Errorf("encrypt %v: got %q", encrypt, got)
 		}
@@ -225,7 +225,8 @@ func TestMasterKeyRotationOfAnEncryptedNode(t *testing.T) {
 	}
 	restart("node started", 1, 0)
 
-	// The old key is dropped before the secrets are re-encrypted. The original file must still work.
+	// The operator drops the old key before the secrets are re-encrypted. Restoring the original key file must still
+	// work.
 	restart("secrets are encrypted with master key "+fingerprint0, 1)
 	restart("old master keys removed", 0)
 

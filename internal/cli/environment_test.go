@@ -18,7 +18,7 @@ func TestVariablesOfKubernetesServices(t *testing.T) {
 			t.Setenv(service+name, value)
 		}
 	}
-	t.Setenv("HOLDFAST_PEER_PORT", "4568") // a person's guess
+	t.Setenv("HOLDFAST_PEER_PORT", "4568") // a plausible name that a user might guess
 	log := serve(t, t.TempDir()).log.String()
 	if strings.Count(log, "environment variable ignored") != 1 || !strings.Contains(log, "HOLDFAST_PEER_PORT") {
 		t.Errorf("want a warning of HOLDFAST_PEER_PORT only in:\n%s", log)

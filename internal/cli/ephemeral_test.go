@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// Package holdfasttest has the tests of ephemeral processes.
+// The tests that run an ephemeral node as a separate process are in package holdfasttest.
 
 func TestEphemeralRefusesWhatIsMeantToLast(t *testing.T) {
 	t.Chdir(t.TempDir())
@@ -40,7 +40,7 @@ func TestEphemeralRefusesWhatIsMeantToLast(t *testing.T) {
 
 func TestEphemeralDefaults(t *testing.T) {
 	t.Setenv("HOLDFAST_DATA", t.TempDir())
-	t.Setenv("HOLDFAST_ADMIN", "http://127.0.0.1:4567") // for clients of another node
+	t.Setenv("HOLDFAST_ADMIN", "http://127.0.0.1:4567") // meant for CLI clients of another node
 	type flags struct{ Data, Listen, Admin string }
 	for args, want := range map[string]flags{
 		"":                        {Listen: "127.0.0.1:0", Admin: "127.0.0.1:0"},

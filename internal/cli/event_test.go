@@ -35,7 +35,7 @@ const (
 
 var targetID = regexp.MustCompile(`target id: (\S+)`)
 
-// eventBroker has the function ship, which fails until works is set.
+// eventBroker is a broker with a function named "ship", which fails until works is set.
 type eventBroker struct {
 	*served
 	sdk   aws.Config
@@ -63,7 +63,7 @@ func (b *eventBroker) run(exit int, args ...string) string {
 	return command(b.t, exit, append(args, "--admin", b.Admin)...)
 }
 
-// await repeats a command until its output has the text.
+// await repeats a command until its output contains text.
 func (b *eventBroker) await(text string, args ...string) string {
 	b.t.Helper()
 	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
@@ -108,7 +108,7 @@ func (b *eventBroker) schedule(name, year, arn string) {
 	}))
 }
 
-// retarget changes the target of a schedule of the year 2000.
+// retarget updates the named schedule to a new target, with a one-time date in the year 2000.
 func (b *eventBroker) retarget(name string, to scheduletypes.Target) {
 	b.t.Helper()
 	to.RoleArn, to.DeadLetterConfig = new("arn:aws:iam::000000000000:role/any"), &scheduletypes.DeadLetterConfig{Arn: new(deadQueue)}
@@ -261,7 +261,7 @@ func TestScheduleListPagesAndShowsARestoredPause(t *testing.T) {
 func TestTextOfUsersStaysTextInCommandsAndPages(t *testing.T) {
 	t.Parallel()
 	b := serveEvents(t)
-	const text = "\"<b>\u202e\"" // JSON allows no raw escape character
+	const text = "\"<b>\u202e\"" // like hostile, but without the ESC character, which JSON forbids
 	b.putRule("hit", `{"source":["shop"]}`, shipFunction, new(text))
 	b.putRule("miss", `{"source":[`+text+`]}`, ordersQueue, nil)
 	b.schedule("call", "2000", shipFunction)

@@ -25,7 +25,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// exported runs export and returns the lines.
+// exported runs "holdfast export" and returns the contents of the exported file.
 func exported(t *testing.T, code int, args ...string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "all.jsonl")
@@ -37,14 +37,14 @@ func exported(t *testing.T, code int, args ...string) string {
 	return string(data)
 }
 
-// notCarried matches what docs/migrating.md says that an import does not keep.
+// notCarried matches the records and fields that an import does not preserve, according to docs/migrating.md.
 var notCarried = regexp.MustCompile(`(?m)^\{"type":"(export|omitted|end)".*\n|^.*"protocol":"(http|email).*\n|` +
 	`"(message_id|state|sent_ms|available_ms|receive_count|moved_from|sender_id|deduplication_id)":[^,]*,`)
 
 func expectSameContent(t *testing.T, got, want string) {
 	t.Helper()
 	gotLines, wantLines := strings.Split(notCarried.ReplaceAllString(got, ""), "\n"), strings.Split(notCarried.ReplaceAllString(want, ""), "\n")
-	for i := range min(len(gotLines), len(wantLines)) { // both end with an empty one
+	for i := range min(len(gotLines), len(wantLines)) { // both end with an empty line, so a length mismatch is also caught
 		if gotLines[i] != wantLines[i] {
 			t.Fatalf("record %d:\n got %.900s\nwant %.900s", i+1, gotLines[i], wantLines[i])
 		}
@@ -113,7 +113,7 @@ func TestExportRoundTrip(t *testing.T) {
 	}
 }
 
-// releasedDirs unpacks the data folders that a release has written.
+// releasedDirs unpacks an archive of data directories written by an earlier release.
 func releasedDirs(t *testing.T, archive string) []string {
 	t.Helper()
 	packed, err := zip.OpenReader("../../jepsen/testdata/releases/" + archive + ".zip")
@@ -129,11 +129,11 @@ func releasedDirs(t *testing.T, archive string) []string {
 	return directories
 }
 
-// contentsOf has all that is in a folder, by path.
+// contentsOf returns the contents of everything under dir, keyed by path.
 func contentsOf(dir string) map[string]string {
 	all := map[string]string{}
 	filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
-		data, _ := os.ReadFile(path) // none of a folder
+		data, _ := os.ReadFile(path) // a directory yields no data
 		all[path] = string(data)
 		return nil
 	})
@@ -157,7 +157,7 @@ func TestExportOfReleasedDirectories(t *testing.T) {
 			if strings.HasSuffix(archive, "-3") {
 				return
 			}
-			// The endpoints of the recording are not this test's to call.
+			// Drop the non-SQS subscriptions, so that the test does not call the external endpoints in the recording.
 			lines = strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(lines)), func(line string) bool {
 				return strings.HasPrefix(line, `{"type":"subscription"`) && !strings.Contains(line, `"protocol":"sqs"`)
 			}), "")

@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/internal/cli/adminclient"
 )
 
-// sendThree makes a queue with the messages a, b and c, and returns their ids.
+// sendThree creates a queue, sends the messages a, b and c, and returns the queue's URL and the message IDs.
 func sendThree(t *testing.T, s *served, name string, attributes map[string]string) (queue string, ids []string) {
 	t.Helper()
 	if strings.HasSuffix(name, ".fifo") {

@@ -68,8 +68,8 @@ func testFIFO(t *testing.T, s *served) {
 	}
 }
 
-// TestFIFORestart stops a node while a group is locked, ids are known and a
-// receive may be repeated, once with and once without a snapshot.
+// TestFIFORestart restarts a node while it has a locked message group, live deduplication IDs and a retryable receive
+// attempt. It runs once with and once without a snapshot.
 func TestFIFORestart(t *testing.T) {
 	t.Parallel()
 	for _, args := range [][]string{nil, {"--test-mode", "--test-snapshot-entries", "1"}} {

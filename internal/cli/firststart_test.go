@@ -15,7 +15,7 @@ import (
 )
 
 func TestVersionFlag(t *testing.T) {
-	t.Setenv("HOLDFAST_VERSION", "1.2.3") // as images set it
+	t.Setenv("HOLDFAST_VERSION", "1.2.3") // container images often set this variable
 	if got, want := command(t, 0, "--version"), command(t, 0, "version"); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

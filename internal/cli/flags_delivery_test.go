@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// expectMasked checks that a text has some words, and no password.
+// expectMasked checks that text contains want but not the password.
 func expectMasked(t *testing.T, text, want string) {
 	t.Helper()
 	if !strings.Contains(text, want) || strings.Contains(text, "hunter") {

@@ -20,7 +20,8 @@ import (
 
 const mappedFile = "queues: {orders: {eventSourceMappings: [{function: ship}]}}"
 
-// heldFunction serves a function whose calls wait for release, and then fail and quote their event.
+// heldFunction serves a function whose calls block until release is called, and then fail with an error that quotes the
+// event.
 func heldFunction(t *testing.T) (url string, release func()) {
 	released := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -35,7 +36,7 @@ func heldFunction(t *testing.T) (url string, release func()) {
 	return server.URL, release
 }
 
-// awaitFunctions runs holdfast function list until its output has the text.
+// awaitFunctions runs "holdfast function list" until its output contains text.
 func (s *served) awaitFunctions(text string, flags ...string) string {
 	s.t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The queue is there before the start, so that the first sample has it and no minute need pass.
+// The queue is created before a restart, so that it is in the first sample and the test need not wait a minute.
 func TestNodeRecordsHistoryUnasked(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()

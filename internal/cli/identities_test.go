@@ -20,8 +20,8 @@ var (
 	momentText = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ][\d:.]+Z?`)
 )
 
-// TestIdentityCommands follows the scripts in testdata/identities, each with a node of its own.
-// "write" makes the files that "run" names; "run" takes a command from each line.
+// TestIdentityCommands runs each script in testdata/identities against a new node. In a script, "write" creates a file,
+// and "run" executes one command per input line.
 func TestIdentityCommands(t *testing.T) {
 	datadriven.Walk(t, "testdata/identities", func(t *testing.T, script string) {
 		directory := t.TempDir()
@@ -30,13 +30,13 @@ func TestIdentityCommands(t *testing.T) {
 			t.Setenv(name, "true")
 		}
 		datadriven.RunTest(t, script, func(t *testing.T, d *datadriven.TestData) string {
-			if d.Cmd == "write" { // as Notepad would
+			if d.Cmd == "write" { // with a byte order mark and CRLF, as Notepad saves files
 				clitest.WriteFile(t, filepath.Join(directory, d.CmdArgs[0].Key), "\ufeff"+strings.ReplaceAll(d.Input+"\n", "\n", "\r\n"))
 				return ""
 			}
 			var out, previous bytes.Buffer
 			for line := range strings.SplitSeq(d.Input, "\n") {
-				stdin := strings.NewReader(previous.String()) // as through a pipe
+				stdin := strings.NewReader(previous.String()) // pipe the previous command's output into this one
 				previous.Reset()
 				code := Run(t.Context(), strings.Fields(strings.ReplaceAll(line, "./", directory+"/")), stdin, &previous, &previous)
 				fmt.Fprintf(&out, "$ %s: exit %d\n%s", line, code, &previous)

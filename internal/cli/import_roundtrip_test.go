@@ -23,7 +23,7 @@ func setQueueAttribute(t *testing.T, s *served, queueURL, name, value string) {
 	}
 }
 
-// expectImportedAsExported imports lines into a new broker, and compares what that one exports.
+// expectImportedAsExported imports lines into a new broker, and checks that its export matches them.
 func expectImportedAsExported(t *testing.T, lines string) (target *served, said string) {
 	t.Helper()
 	target = serve(t, t.TempDir())
@@ -34,7 +34,7 @@ func expectImportedAsExported(t *testing.T, lines string) (target *served, said 
 	return target, said
 }
 
-// subscribedQueue makes a topic and a queue of one name, and subscribes the queue.
+// subscribedQueue creates a topic and a queue with the same name, and subscribes the queue to the topic.
 func subscribedQueue(t *testing.T, s *served, name string, raw bool) (topicARN, queueURL string) {
 	topicARN = "arn:aws:sns:us-east-1:000000000000:" + name
 	queueURL = createQueue(t, s, name, map[string]string{
@@ -54,7 +54,7 @@ func publishedAttribute(n int, name, dataType, value string) []string {
 func TestImportTakesEveryMessageOfATopic(t *testing.T) {
 	t.Parallel()
 	source := serve(t, t.TempDir())
-	size := testenv.Size(t, 200<<10, 1<<20, 1<<20) // six times as much is more than a send may have
+	size := testenv.Size(t, 200<<10, 1<<20, 1<<20) // JSON escaping (six bytes per character) takes this over the SendMessage limit
 	var eleven []string
 	for n := range 11 {
 		eleven = append(eleven, publishedAttribute(n+1, fmt.Sprint("a", n), "String", "v")...)
@@ -132,7 +132,7 @@ func TestImportTakesWhatTheAPINoLongerDoes(t *testing.T) {
 	var want []string
 	for _, tt := range []struct {
 		format string
-		args   []any // the last one must be exported again
+		args   []any // format arguments; the last must reappear in the next export
 	}{
 		{queue, []any{"no-resource", policy(`{"Effect":"Allow","Principal":"*","Action":"sqs:SendMessage"}`)}},
 		{queue, []any{"unknown-action", policy(`{"Effect":"Allow","Principal":"*","Action":"sqs:Send","Resource":"*"}`)}},
@@ -145,7 +145,7 @@ func TestImportTakesWhatTheAPINoLongerDoes(t *testing.T) {
 		lines += fmt.Sprintf(tt.format, tt.args...) + "\n"
 		want = append(want, tt.args[len(tt.args)-1].(string))
 	}
-	// This queue exists with the limit of the export, which came after the message.
+	// This queue's size limit was lowered after its message was sent, and the queue already exists in the target.
 	lines += strings.Replace(queueLines("lowered", strings.Repeat("x", 2000)), "{}", `{"MaximumMessageSize":"1024"}`, 1)
 	target := serve(t, t.TempDir())
 	createQueue(t, target, "lowered", map[string]string{"MaximumMessageSize": "1024"})

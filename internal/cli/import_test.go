@@ -31,7 +31,7 @@ func saveExport(t *testing.T, lines string) string {
 	return path
 }
 
-// queueLines are a queue and its messages, which all have the same deduplication id.
+// queueLines returns the export lines for a queue and its messages, which all have the same deduplication ID.
 func queueLines(name string, bodies ...string) string {
 	attributes := "{}"
 	if strings.HasSuffix(name, ".fifo") {
@@ -55,7 +55,7 @@ func expectStoredBodies(t *testing.T, s *served, want ...string) {
 	}
 }
 
-// watchBatches returns the URL of a proxy that shows f each answer to a batch, counted from 1.
+// watchBatches returns the URL of a proxy that calls f with each SendMessageBatch response, numbered from 1.
 func watchBatches(t *testing.T, s *served, f func(n int32, response *http.Response)) string {
 	api, _ := url.Parse(s.API)
 	proxy := httputil.NewSingleHostReverseProxy(api)
@@ -67,7 +67,7 @@ func watchBatches(t *testing.T, s *served, f func(n int32, response *http.Respon
 		return nil
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body) // or the server may close it under the proxy
+		body, _ := io.ReadAll(r.Body) // buffer the body, or the server may close it while the proxy is reading
 		r.Body = io.NopCloser(strings.NewReader(string(body)))
 		proxy.ServeHTTP(w, r)
 	}))
@@ -87,7 +87,7 @@ func TestImportGoesOn(t *testing.T) {
 		switch n {
 		case 2:
 			interrupt()
-		case 5: // the FIFO queue has taken it, and the import never learns that
+		case 5: // the FIFO queue has stored this batch, but the importer sees an error
 			response.StatusCode = http.StatusForbidden
 		}
 	})

@@ -27,7 +27,7 @@ func behindTLS(t *testing.T, port string) (address, bundle string) {
 	}
 	proxy := httputil.NewSingleHostReverseProxy(target)
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body) // or the server may close it under the proxy
+		body, _ := io.ReadAll(r.Body) // buffer the body, or the server may close it while the proxy is reading
 		r.Body = io.NopCloser(strings.NewReader(string(body)))
 		proxy.ServeHTTP(w, r)
 	}))
@@ -61,7 +61,7 @@ func TestImportAndExportTrustTheCABundle(t *testing.T) {
 			testenv.Contains(t, withBundle("", cmdutil.ExitNo, address), "unknown authority", "set AWS_CA_BUNDLE")
 			testenv.Contains(t, withBundle(missing, cmdutil.ExitNo, address), "AWS_CA_BUNDLE", "missing.pem: no such file")
 			testenv.Contains(t, withBundle(notPEM, cmdutil.ExitNo, address), "text.pem contains no PEM-encoded certificate")
-			withBundle(missing, 0, c.port) // plain HTTP does not need it
+			withBundle(missing, 0, c.port) // plain HTTP does not need the CA bundle
 			withBundle(bundle, 0, address)
 
 			clitest.WriteFile(t, filepath.Join(dir, "config"), "[profile site]\nca_bundle = "+bundle+"\n")
@@ -71,7 +71,7 @@ func TestImportAndExportTrustTheCABundle(t *testing.T) {
 	}
 }
 
-// A profile is usually meant for AWS. Its key or region would change where the import goes.
+// An AWS profile is usually meant for the real AWS. Using its key or region would change the import's destination.
 func TestImportIgnoresTheKeyAndRegionOfAProfile(t *testing.T) {
 	dir := withoutCredentials(t)
 	s := serve(t, t.TempDir())

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// doctor runs `doctor queues` for the trouble of the story's topic and queue.
+// doctor runs "doctor queues --only trouble" for the story's topic and queue.
 func (s *story) doctor(code int) string {
 	s.Helper()
 	return command(s.T, code, "doctor", "queues", "--only", "trouble", "--prefix", s.name, "--admin", s.broker.Admin)
@@ -86,7 +86,7 @@ func TestDoctorReportsFailingBackups(t *testing.T) {
 	backups := filepath.Join(t.TempDir(), "backups")
 	s := serve(t, t.TempDir(), "--backup-every", "1s", "--backup-dir", backups)
 	command(t, 0, "doctor", "--admin", s.Admin)
-	for os.RemoveAll(backups) != nil || os.WriteFile(backups, nil, 0o600) != nil { // a backup may be under way
+	for os.RemoveAll(backups) != nil || os.WriteFile(backups, nil, 0o600) != nil { // retry, because a running backup may interfere
 		time.Sleep(10 * time.Millisecond)
 	}
 	for end := time.Now().Add(time.Minute); !strings.Contains(command(t, 0, "status", "--admin", s.Admin), "backup-failing"); {

@@ -82,7 +82,7 @@ func TestRestoreSaysWhetherTheDirectoryIsEncrypted(t *testing.T) {
 	}
 }
 
-// Between a restart with both keys and the reseal, the new key opens the data but not the secrets.
+// After a restart with both keys, and until "settings reseal" runs, the new key decrypts the data but not the secrets.
 func TestVerifyNamesTheMasterKeyOfTheSecrets(t *testing.T) {
 	t.Parallel()
 	data, file := t.TempDir(), filepath.Join(t.TempDir(), "backup")

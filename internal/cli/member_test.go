@@ -17,7 +17,7 @@ const threeMembers = `{"node":"n1","ready":true,"leader":"n1","members":[
 	{"name":"n2","id":"n2/b","peer":"b:1","suffrage":"voter","reason":"refused"},
 	{"name":"n3","id":"n3/c","peer":"c:1","suffrage":"nonvoter","up":true,"lag_entries":7,"version":"v1"}]}`
 
-// TestMemberAndDrainCommands runs them against an admin port that answers by a script.
+// TestMemberAndDrainCommands runs the member and drain commands against a fake admin port with scripted responses.
 func TestMemberAndDrainCommands(t *testing.T) {
 	const (
 		waiting   = `202 {"stage":"waiting","detail":"start it"}`
@@ -29,7 +29,7 @@ func TestMemberAndDrainCommands(t *testing.T) {
 	)
 	for _, tt := range []struct {
 		line, status, request string
-		responses             []string // the last is repeated
+		responses             []string // the last response repeats indefinitely
 		code                  int
 		want                  string
 	}{

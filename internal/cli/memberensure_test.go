@@ -10,7 +10,7 @@ import (
 )
 
 func TestMemberEnsure(t *testing.T) {
-	// The port tells each change back as its detail. Below /blank and /unready are other nodes.
+	// The fake admin port echoes each change in the detail field. The paths /blank and /unready imitate other nodes.
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch body, _ := io.ReadAll(r.Body); r.URL.Path {
 		case "/blank/status":
@@ -29,7 +29,7 @@ func TestMemberEnsure(t *testing.T) {
 	for _, tt := range []struct {
 		flags string
 		code  int
-		want  string // how the output begins
+		want  string // expected prefix of the output
 	}{
 		{"--absent n3,n2,n9", 0, "DELETE /members/n2 DELETE /members/n9 DELETE /members/n3"},
 		{"--absent n9 --present n1=a:1,n2=b:1,n3=c:1", 0, `POST /members{"name":"n3","peer":"c:1"} DELETE /members/n9`},

@@ -15,7 +15,7 @@ func isMessageCommand(command *kong.Node) bool {
 // A variable left in a shell would change which messages a later command reads, sends or deletes.
 // Only the variables of release 0ed1598 remain, for compatibility.
 func TestNewMessageFlagsHaveNoEnvironmentVariable(t *testing.T) {
-	const shared = "admin json stale account master-key-file" // the key file selects no messages
+	const shared = "admin json stale account master-key-file" // allowed everywhere, as they do not select messages
 	released := map[string]string{
 		"queue list": "prefix", "queue peek": "state limit after", "queue trace": "data",
 		"queue find":    "contains attribute group message-id state limit after",

@@ -40,7 +40,7 @@ func TestNewClusterUsesThePartitionOfItsRegion(t *testing.T) {
 		}
 	}
 
-	// An import into another partition rewrites the policy, or the queue would reject the topic's messages.
+	// An import into another partition must rewrite the policy; otherwise the queue would reject the topic's messages.
 	file := filepath.Join(t.TempDir(), "export.jsonl")
 	clitest.WriteFile(t, file, get(t, http.DefaultClient, s.Admin+"/export", 200))
 	target := serve(t, t.TempDir(), "--queue-policies", "enforce")
@@ -53,7 +53,8 @@ func TestNewClusterUsesThePartitionOfItsRegion(t *testing.T) {
 	checkSaid(t, snsCall(t, s, "ListTopics"), chinaTopic)
 }
 
-// The API accepts a queue's ARN in any partition, and clusters of earlier releases have such subscriptions.
+// The API accepts a queue ARN in any partition, so clusters created by earlier releases have subscriptions with such
+// ARNs.
 func TestFirstPolicyKeepsSubscriptionsThatNameAnotherPartition(t *testing.T) {
 	s := serve(t, t.TempDir())
 	if _, err := s.SQS.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: new("q")}); err != nil {
@@ -66,7 +67,7 @@ func TestFirstPolicyKeepsSubscriptionsThatNameAnotherPartition(t *testing.T) {
 	s.expectDelivery("earlier", "q")
 }
 
-// The API accepts a topic's ARN in any partition, but a policy matches only the cluster's.
+// The API accepts a topic ARN in any partition, but a policy matches only ARNs in the cluster's own partition.
 func TestQueuePolicyNamesTopicsInTheClustersPartition(t *testing.T) {
 	s := serve(t, t.TempDir(), "--region", "cn-northwest-1", "--queue-policies", "enforce")
 	run := func(line string) string { return command(t, 0, append(strings.Fields(line), "--admin", s.Admin)...) }
@@ -83,7 +84,8 @@ func TestQueuePolicyNamesTopicsInTheClustersPartition(t *testing.T) {
 	s.expectDelivery("events", "orders")
 }
 
-// An import rewrites the partition of a subscribed queue. A second subscription would deliver each message twice.
+// An import rewrites the partition in a subscribed queue's ARN. If apply missed the existing subscription, it would
+// create a second one, and each message would be delivered twice.
 func TestApplyFindsASubscriptionInAnyPartition(t *testing.T) {
 	s := serve(t, t.TempDir(), "--region", "cn-northwest-1")
 	byARN := func(topic string) string {

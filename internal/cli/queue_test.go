@@ -22,25 +22,25 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// queueScript is a conversation with a broker: SQS actions, and commands of
-// which the output is compared.
+// queueScript runs a test script against a broker. A script mixes SQS actions with CLI commands whose output is
+// checked.
 type queueScript struct {
 	*served
 	t       *testing.T
 	data    string
 	ids     map[string]string // MessageIds by body
-	handles map[string]string // the newest, by body
+	handles map[string]string // newest receipt handle, by message body
 }
 
-// TestQueueCommand plays testdata/queue against a broker of its own.
+// TestQueueCommand runs each script in testdata/queue against a new broker. The script commands are:
 //
-//	create NAME [Attribute=VALUE]…   with dlq=NAME:COUNT for a RedrivePolicy
+//	create NAME [Attribute=VALUE]…   dlq=NAME:COUNT sets a RedrivePolicy
 //	send NAME BODY [delay=SECONDS] [group=G] [dedup=ID]
 //	receive NAME [wait=SECONDS], delete NAME BODY, release NAME BODY
 //	delete-queue NAME
-//	run                              a command line; $BODY stands for a MessageId
-//	metrics NAME                     the numbers of a queue that are not 0
-//	stop                             the broker
+//	run                              runs a command line; $BODY stands for that message's MessageId
+//	metrics NAME                     prints the queue's non-zero metrics
+//	stop                             stops the broker
 func TestQueueCommand(t *testing.T) {
 	t.Parallel()
 	datadriven.Walk(t, "testdata/queue", func(t *testing.T, path string) {
@@ -157,7 +157,7 @@ func (s *queueScript) receive(d *datadriven.TestData, url *string) string {
 	return b.String()
 }
 
-// What is different in every run.
+// These patterns match output that differs from run to run.
 var (
 	anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z`)
 	anyMS   = regexp.MustCompile(`("t"|"\w+_ms"):[1-9]\d*`)
@@ -169,8 +169,7 @@ var (
 	anyPaceMetric = regexp.MustCompile(`^(time_to_drain|processing_time|longest_locked_group)_`)
 )
 
-// grow gives everything an age: they are in whole milliseconds, and 0 says that
-// there is none.
+// grow sleeps so that every age is non-zero. Ages are in whole milliseconds, and 0 means that there is no age.
 func grow() { time.Sleep(5 * time.Millisecond) }
 
 // run runs one command line on the broker.
@@ -195,7 +194,7 @@ func (s *queueScript) run(line string) string {
 	for body, id := range s.ids {
 		text = strings.ReplaceAll(text, id, fmt.Sprintf("%-36.36s", "id-of-"+body))
 	}
-	text = anyAge.ReplaceAllStringFunc(text, func(age string) string { // in a table, with the room behind it
+	text = anyAge.ReplaceAllStringFunc(text, func(age string) string { // keep the padding after an age in a table
 		if !strings.HasSuffix(age, " ") {
 			return "0s"
 		}
@@ -206,15 +205,15 @@ func (s *queueScript) run(line string) string {
 	return anyMS.ReplaceAllString(anyID.ReplaceAllString(text, "<----------------id---------------->"), "$1:1")
 }
 
-// metrics are the numbers of a queue that are not 0, without their long names'
-// beginning. An age is only said to be there: it differs from run to run.
+// metrics returns the queue's non-zero metrics, without their common name prefix. Ages differ from run to run, so only
+// their presence is shown.
 func (s *queueScript) metrics(queue string) string {
 	grow()
 	var b strings.Builder
 	for line := range strings.Lines(get(s.t, http.DefaultClient, s.Admin+"/metrics", http.StatusOK)) {
 		name, rest, _ := strings.Cut(strings.TrimPrefix(line, "holdfast_sqs_"), "{")
 		_, value, ok := strings.Cut(rest, fmt.Sprintf("queue=%q} ", queue))
-		if !ok || value == "0\n" || anyPaceMetric.MatchString(name) || name == "findings" { // which may be 2 s old
+		if !ok || value == "0\n" || anyPaceMetric.MatchString(name) || name == "findings" { // findings may be 2 s stale
 			continue
 		}
 		if strings.HasSuffix(name, "_seconds") {
@@ -225,7 +224,7 @@ func (s *queueScript) metrics(queue string) string {
 	return b.String()
 }
 
-// tail prints from the moment on at which it is connected.
+// "queue tail" prints the events that occur after it has connected.
 func TestQueueTail(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir())
@@ -254,7 +253,7 @@ func TestQueueTail(t *testing.T) {
 				t.Errorf("got %q, want a send", line)
 			}
 			cancel()
-			go io.Copy(io.Discard, stdout) // it must not hold up the command
+			go io.Copy(io.Discard, stdout) // drain the output so that the command cannot block
 			if got := <-code; got != 0 {
 				t.Errorf("told to stop: got exit %d, want 0", got)
 			}
@@ -262,8 +261,8 @@ func TestQueueTail(t *testing.T) {
 	}
 }
 
-// firstLine sends messages until the tail says that it has seen one: the first
-// may come before the tail is connected.
+// firstLine sends messages until "queue tail" prints a line, and returns that line. Messages sent before the command
+// has connected are not printed.
 func firstLine(t *testing.T, s *served, queue string, stdout io.Reader) string {
 	t.Helper()
 	lines := make(chan string, 1)
@@ -283,7 +282,7 @@ func firstLine(t *testing.T, s *served, queue string, stdout io.Reader) string {
 	return ""
 }
 
-// The end of the node ends a tail, at once and with a no.
+// When the node stops, "queue tail" exits immediately with ExitNo.
 func TestQueueTailOfStoppedNode(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir())
@@ -294,7 +293,7 @@ func TestQueueTailOfStoppedNode(t *testing.T) {
 	args := []string{"queue", "tail", "orders", "--admin", s.Admin}
 	go func() { code <- Run(t.Context(), args, strings.NewReader(""), writer, &stderr) }()
 	firstLine(t, s, queue, stdout)
-	go io.Copy(io.Discard, stdout) // it must not hold up the command
+	go io.Copy(io.Discard, stdout) // drain the output so that the command cannot block
 	s.stop()
 	if got := <-code; got != cmdutil.ExitNo || !strings.Contains(stderr.String(), "closed the event stream") {
 		t.Errorf("got exit %d, %q; want %d and the reason", got, stderr.String(), cmdutil.ExitNo)

@@ -86,7 +86,7 @@ func TestUnparkAllCoversEveryPage(t *testing.T) {
 	t.Parallel()
 	p := newPatient(t)
 	queue := p.queue("q.fifo", map[string]string{"FifoQueue": "true"})
-	const groups = 102 // more than one request unparks
+	const groups = 102 // more groups than a single request can unpark
 	for i := range groups {
 		p.sendToGroup(queue, fmt.Sprint(i), "m")
 		if i == 0 {
@@ -149,7 +149,7 @@ func TestTailShowsQueueControls(t *testing.T) {
 		missing <- want
 	}()
 	p.sendToGroup(queue, "ann", "m")
-	for len(missing) == 0 { // the first rounds may come before the tail is connected
+	for len(missing) == 0 { // repeat, because "queue tail" may not have connected yet
 		_, err := p.SQS.ChangeMessageVisibility(t.Context(), &sqs.ChangeMessageVisibilityInput{
 			QueueUrl: &queue, ReceiptHandle: new("defer:" + *p.receiveOne(queue).ReceiptHandle),
 		})

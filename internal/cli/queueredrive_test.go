@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// Told to stop, the command says how to look, and the task goes on.
+// When interrupted, the redrive command prints how to check on the move task, which keeps running.
 func TestQueueRedriveStopped(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir())
@@ -58,7 +58,7 @@ func TestQueueRedriveStopped(t *testing.T) {
 	cancelRedrive(t, s)
 }
 
-// cancelRedrive ends the task that moves dead letters; a second time there is none.
+// cancelRedrive cancels the running redrive, and checks that a second cancel finds no task.
 func cancelRedrive(t *testing.T, s *served) {
 	t.Helper()
 	for _, want := range []struct {

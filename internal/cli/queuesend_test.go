@@ -17,13 +17,13 @@ import (
 	"holdfast.internal/internal/cli/queuecmd"
 )
 
-// cli runs a command against the node. The line is split at spaces; more arguments follow unchanged.
+// cli runs a command against the node. The line is split at spaces, and the arguments in more are appended unsplit.
 func (p *patient) cli(code int, line string, more ...string) string {
 	p.t.Helper()
 	return command(p.t, code, slices.Concat(strings.Fields(line), more, []string{"--admin", p.Admin})...)
 }
 
-// pipe runs a command with its own standard input and output.
+// pipe runs a command with the given standard input and output, and returns its exit code.
 func (p *patient) pipe(stdin string, stdout io.Writer, line string) int {
 	return Run(p.t.Context(), strings.Fields(line+" --admin "+p.Admin), strings.NewReader(stdin), stdout, io.Discard)
 }
@@ -64,7 +64,7 @@ func TestEmptyReceiveNamesAPauseAndParkedGroups(t *testing.T) {
 	p.contains(p.cli(cmdutil.ExitNo, "queue receive q.fifo"), "no message is available", "parked 1 group with 1 message")
 }
 
-// fullDisk accepts a number of writes and fails the rest.
+// fullDisk is a writer that fails after a set number of writes.
 type fullDisk struct{ writes int }
 
 func (d *fullDisk) Write(data []byte) (int, error) {

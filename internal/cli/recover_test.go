@@ -20,7 +20,8 @@ func TestRecoverTakesPathsAsTheyAre(t *testing.T) {
 	testenv.Contains(t, command(t, cmdutil.ExitNo, "recover", filepath.Join(data, store.IdentityFile)), "not a directory")
 }
 
-// One that was cut off before its last step looks like a cluster of one, but does not start.
+// A recovery that was interrupted before its last step leaves a directory that looks like a single-node cluster but
+// does not start. Running recover again completes it.
 func TestRecoverFinishesWhatWasCutOff(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()

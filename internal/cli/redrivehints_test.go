@@ -21,7 +21,7 @@ func TestQueueRedriveLeadsToTopicRedrive(t *testing.T) {
 	wantMentioned(t, do(cmdutil.ExitNo, "doctor"), hint)
 	wantMentioned(t, do(cmdutil.ExitNo, "queue redrive dead"), "not the dead-letter queue of another queue", hint)
 
-	do(0, "queue create q --dead-letter-queue dead") // now a queue and a subscription share it
+	do(0, "queue create q --dead-letter-queue dead") // a queue and a subscription now share the dead-letter queue
 	wantMentioned(t, do(cmdutil.ExitNo, "queue redrive dead"), "1 skipped", "1 message remains", hint)
 	wantMentioned(t, do(cmdutil.ExitNo, "queue redrive dead --message-id "+anyID.FindString(do(0, "queue peek dead"))), hint)
 

@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// rejectedFile is valid, but no function of that name is configured.
+// rejectedFile is a well-formed resources file that subscribes a function that is not configured.
 const rejectedFile = ordersFile + `  calls:
     subscriptions: [{protocol: lambda, endpoint: "arn:aws:lambda:us-east-1:000000000000:function:missing"}]
 `
@@ -122,7 +122,7 @@ func TestValuesOfTheResourcesFileAreLoggedOnlyAtLevelDebug(t *testing.T) {
 func TestNodesThatStartTogetherApplyTheSameFile(t *testing.T) {
 	testenv.RequireAll(t)
 	const queues = 100
-	text := "queues:\n  dlq: {InFlightLimit: 10}\n" // needs a state version that a cluster does not begin with
+	text := "queues:\n  dlq: {InFlightLimit: 10}\n" // InFlightLimit needs a newer state version than a cluster starts with
 	subscriptions := "topics:\n  events:\n    subscriptions:\n"
 	for i := range queues {
 		text += fmt.Sprintf("  q%d: {deadLetter: {queue: dlq, maxReceiveCount: 5}}\n", i)

@@ -40,11 +40,11 @@ func TestRestoreAndRecoverReuseNoIdentifier(t *testing.T) {
 		command(t, 0, "snapshot", "restore", file, "--data", dir)
 		return dir
 	}
-	clitest.WriteFile(t, filepath.Join(lagging, store.UnfinishedFile), "recover\n") // or a single node needs no recovery
+	clitest.WriteFile(t, filepath.Join(lagging, store.UnfinishedFile), "recover\n") // forces recover to run on a single node
 	command(t, 0, "recover", lagging)
 
 	issuedBy := map[[2]string]string{}
-	lostHandles := map[string][]*string{} // by queue
+	lostHandles := map[string][]*string{} // keyed by queue URL
 	for _, cluster := range []struct{ name, dir string }{
 		{"original", data}, {"first restore", restore()}, {"second restore", restore()}, {"recovery", lagging},
 	} {
@@ -56,7 +56,7 @@ func TestRestoreAndRecoverReuseNoIdentifier(t *testing.T) {
 			issuedBy[[2]string{kind, value}] = cluster.name
 		}
 		deleteMessage := func(queue string, handle *string) (inFlight string) {
-			_, _ = s.SQS.DeleteMessage(t.Context(), &sqs.DeleteMessageInput{QueueUrl: &queue, ReceiptHandle: handle}) // the count tells
+			_, _ = s.SQS.DeleteMessage(t.Context(), &sqs.DeleteMessageInput{QueueUrl: &queue, ReceiptHandle: handle}) // checked through the in-flight count below
 			return getAttributes(t, s, queue)["ApproximateNumberOfMessagesNotVisible"]
 		}
 

@@ -15,7 +15,7 @@ import (
 
 const testRootSecret = "the-secret-of-the-root"
 
-// rootKeyArgs are the flags of a root key whose file has this content.
+// rootKeyArgs writes content to a secret file, and returns the flags that configure it as the root key.
 func rootKeyArgs(t *testing.T, id, content string) []string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "root.secret")
@@ -25,10 +25,10 @@ func rootKeyArgs(t *testing.T, id, content string) []string {
 	return []string{"--root-access-key", id, "--root-secret-key-file", file}
 }
 
-// listAs lists the queues with a key, and wants an error with this code, or for "" none.
+// listAs calls ListQueues with the given key, and expects the error code, or success if code is empty.
 func (s *served) listAs(id, secret, code string) {
 	s.t.Helper()
-	// A client that was used remembers the signing key of an id, whatever secret it is given.
+	// Use a new client, because the SDK caches the signing key by key ID even when the secret changes.
 	client := sqs.New(sqs.Options{Region: "us-east-1", BaseEndpoint: &s.API, Credentials: credentials.NewStaticCredentialsProvider(id, secret, "")})
 	_, err := client.ListQueues(s.t.Context(), &sqs.ListQueuesInput{})
 	if (err == nil) != (code == "") || err != nil && !strings.Contains(err.Error(), code) {
@@ -56,7 +56,7 @@ func TestCase58RootKey(t *testing.T) {
 	checkSaid(t, command(t, cmdutil.ExitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"),
 		"no user and no root key", "holdfast key generate")
 
-	s = serve(t, data, append(rootKeyArgs(t, "second", testRootSecret+"2"), "--insecure")...) // which opens nothing
+	s = serve(t, data, append(rootKeyArgs(t, "second", testRootSecret+"2"), "--insecure")...) // --insecure must not disable authentication
 	s.listAs("first", testRootSecret, "InvalidClientTokenId")
 	s.listAs("second", testRootSecret, "SignatureDoesNotMatch")
 	s.listAs("second", testRootSecret+"2", "")
@@ -78,7 +78,7 @@ func TestRootKeyFlags(t *testing.T) {
 	}
 }
 
-// serveAsRoot starts a node that enforces access, and gives the environment its root key.
+// serveAsRoot starts a node that enforces access control, and puts its root key in the AWS environment variables.
 func serveAsRoot(t *testing.T) *served {
 	clitest.SetAWSKey(t, testRootSecret)
 	t.Setenv("AWS_ACCESS_KEY_ID", "root")

@@ -15,8 +15,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sqs/types"
 )
 
-// The AWS SDK for Go v2, as it comes: it checks the MD5 of every body and
-// attribute that it sends and receives.
+// TestSDK uses the unmodified AWS SDK for Go v2, which verifies the MD5 of every body and attribute sent or received.
 func TestSDK(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir())
@@ -55,7 +54,7 @@ func send(t *testing.T, s *served, queue, body string) {
 	}
 }
 
-// receive takes what is there now, up to limit, with all that a receive can tell.
+// receive returns up to limit messages with all their attributes, without long polling.
 func receive(t *testing.T, s *served, queue string, limit int32) []types.Message {
 	t.Helper()
 	out, err := s.SQS.ReceiveMessage(t.Context(), &sqs.ReceiveMessageInput{
@@ -193,7 +192,7 @@ func testVisibility(t *testing.T, s *served) {
 	}
 }
 
-// A send wakes a receiver who is waiting already, long before its wait is over.
+// A send wakes a waiting long poll well before its wait time expires.
 func testLongPoll(t *testing.T, s *served) {
 	queue := createQueue(t, s, "long-poll", nil)
 	received := make(chan string, 1)
@@ -311,7 +310,7 @@ func testPurge(t *testing.T, s *served) {
 	}
 }
 
-// Errors arrive as the exceptions that the SDK has a type for.
+// The SDK decodes the broker's errors into its typed exceptions.
 func testErrors(t *testing.T, s *served) {
 	ctx := t.Context()
 	_, err := s.SQS.GetQueueUrl(ctx, &sqs.GetQueueUrlInput{QueueName: aws.String("nowhere")})

@@ -27,9 +27,9 @@ import (
 	"holdfast.internal/wal"
 )
 
-// served is a whole broker, run in this process as main would.
+// served is a complete broker that runs in the test process, started as main would start it.
 type served struct {
-	API, Admin string // URLs
+	API, Admin string // base URLs of the two ports
 	SQS        *sqs.Client
 
 	t      *testing.T
@@ -39,11 +39,11 @@ type served struct {
 	log    *lockedBuffer
 }
 
-// serve starts a broker on a data folder and waits until it says where it
-// listens. It is stopped at the end of the test, if not before.
+// serve starts a broker on a data directory and waits until it prints its addresses. The broker stops when the test
+// ends.
 func serve(t *testing.T, data string, args ...string) *served {
 	t.Helper()
-	ctx, cancel := context.WithCancel(context.Background()) // t.Context ends before the clean-up
+	ctx, cancel := context.WithCancel(context.Background()) // not t.Context, which is cancelled before cleanup functions run
 	stdout, stdoutWriter := io.Pipe()
 	s := &served{t: t, data: data, cancel: cancel, code: make(chan int, 1), log: &lockedBuffer{}}
 	args = append([]string{
@@ -74,8 +74,8 @@ func serve(t *testing.T, data string, args ...string) *served {
 	return s
 }
 
-// stop is SIGTERM; it returns the exit code. A stop that takes too long leaves the
-// node behind, to end with the process: here the next owner of the folder waits.
+// stop stops the broker as SIGTERM would, and returns its exit code. A shutdown that times out leaves the node running,
+// so stop also waits until the data directory is unlocked for its next user.
 func (s *served) stop() int {
 	s.t.Helper()
 	s.cancel()
@@ -87,7 +87,7 @@ func (s *served) stop() int {
 	return code
 }
 
-// checkNothingHeldUp holds that the stop did not give up waiting for an answer.
+// checkNothingHeldUp checks that shutdown did not time out waiting for requests in progress.
 func (s *served) checkNothingHeldUp() {
 	s.t.Helper()
 	if strings.Contains(s.log.String(), "requests still in progress") {
@@ -95,8 +95,7 @@ func (s *served) checkNothingHeldUp() {
 	}
 }
 
-// command runs another command line in this process and wants it to end with
-// code. It returns what it printed.
+// command runs a command line in this process, checks its exit code, and returns its stdout followed by its stderr.
 func command(t *testing.T, code int, args ...string) string {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
@@ -106,8 +105,8 @@ func command(t *testing.T, code int, args ...string) string {
 	return stdout.String() + stderr.String()
 }
 
-// A variable that is misspelt is told of, without its value, and one that other
-// commands know is not.
+// The node warns about a misspelled environment variable without logging its value, and does not warn about a variable
+// that belongs to another command.
 func TestUnknownVariables(t *testing.T) {
 	t.Setenv("HOLDFAST_PURGE_WIAT", "secret")
 	t.Setenv("HOLDFAST_BENCH_JSON", "report.json")
@@ -125,7 +124,7 @@ func TestUnknownVariables(t *testing.T) {
 	}
 }
 
-// get reads a page and wants the status.
+// get fetches url, checks the status, and returns the body.
 func get(t *testing.T, client *http.Client, url string, status int) string {
 	t.Helper()
 	response, err := client.Get(url)
@@ -160,7 +159,7 @@ func (b *lockedBuffer) String() string {
 	return b.buffer.String()
 }
 
-// A stopped broker goes on where it was: messages, leases, handles, settings.
+// A restart preserves messages, visibility timeouts, receipt handles and settings.
 func TestRestart(t *testing.T) {
 	t.Parallel()
 	ctx, data := t.Context(), t.TempDir()
@@ -174,7 +173,7 @@ func TestRestart(t *testing.T) {
 		t.Fatalf("stop: got exit %d, want 0", code)
 	}
 
-	second := serve(t, data, "--account", "444455556666") // a flag does not change a cluster that is formed
+	second := serve(t, data, "--account", "444455556666") // the flag has no effect on a bootstrapped cluster
 	url, err := second.SQS.GetQueueUrl(ctx, &sqs.GetQueueUrlInput{QueueName: aws.String("orders")})
 	if err != nil {
 		t.Fatal(err)
@@ -227,7 +226,7 @@ func TestPortInUse(t *testing.T) {
 	}
 }
 
-// At a stop, parked polls get an empty answer, soon, and their connections end.
+// On shutdown, waiting long polls promptly get an empty response, and their connections are closed.
 func TestStopRespondsToWaitingPolls(t *testing.T) {
 	t.Parallel()
 	const polls = 50
@@ -258,17 +257,17 @@ func TestStopRespondsToWaitingPolls(t *testing.T) {
 
 func withoutRetry(o *sqs.Options) { o.Retryer = aws.NopRetryer{} }
 
-// waitForPolls waits until so many receives are parked.
+// waitForPolls waits until exactly count long polls are waiting.
 func waitForPolls(t *testing.T, s *served, count int) {
 	t.Helper()
 	waitForGroup(t, s, fmt.Sprintf("%d parked polls", count), func(g admin.Group) bool { return g.ParkedPolls == count })
 }
 
-// timeout is how long a test waits for what should come at once: a machine that has
-// stood still, or has ten times too much to do, is no fault of the broker.
+// timeout bounds the wait for something that should happen immediately. It is long so that a stalled or overloaded
+// machine does not fail the test.
 const timeout = time.Minute
 
-// waitForGroup waits until the status of the raft group is as it should be.
+// waitForGroup polls the status of the raft group until the predicate accepts it.
 func waitForGroup(t *testing.T, s *served, what string, is func(admin.Group) bool) admin.Group {
 	t.Helper()
 	for deadline := time.Now().Add(timeout); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
@@ -293,7 +292,7 @@ func TestSettingsAndStatusCommands(t *testing.T) {
 	if got, want := command(t, 0, "settings", "set", "purge-wait", "5s", "--admin", s.Admin), "purge-wait is 5s\n"; got != want {
 		t.Errorf("settings set: got %q, want %q", got, want)
 	}
-	host := strings.TrimPrefix(s.Admin, "http://") // as serve --admin takes it
+	host := strings.TrimPrefix(s.Admin, "http://") // host:port, the form that serve --admin accepts
 	if got := command(t, 0, "settings", "get", "--admin", host); !strings.Contains(got, "purge-wait ") {
 		t.Errorf("settings get: got %q, want all settings", got)
 	}
@@ -316,7 +315,7 @@ func TestSettingsAndStatusCommands(t *testing.T) {
 	}
 }
 
-// A node that is told to stop while it starts ends cleanly.
+// A node that is stopped during startup exits cleanly.
 func TestStopDuringStart(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -327,7 +326,7 @@ func TestStopDuringStart(t *testing.T) {
 	}
 }
 
-// TestAnnouncedRegion is the one in force, which the flag has only seeded.
+// The startup message shows the region stored in the cluster; the --region flag only sets its initial value.
 func TestAnnouncedRegion(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
@@ -348,7 +347,7 @@ func TestAnnouncedRegion(t *testing.T) {
 		}
 	}
 	cancel()
-	go func() { _, _ = io.Copy(io.Discard, stderr) }() // whatever else it says
+	go func() { _, _ = io.Copy(io.Discard, stderr) }() // drain the remaining output
 	if got := <-code; got != 0 || !strings.Contains(try, " --region eu-west-1 ") {
 		t.Errorf("got exit %d and %q, want the region in force", got, try)
 	}

@@ -20,7 +20,7 @@ func TestSettingsShowEffectiveValues(t *testing.T) {
 		}
 		return out.String(), errs.String()
 	}
-	// Scripts read stdout, which keeps the stored value.
+	// Scripts parse stdout, so it must show the value exactly as stored.
 	for _, step := range []struct{ line, stdout string }{
 		{"set sns-url " + stored, "sns-url is " + stored + "\n"},
 		{"get sns-url", stored + "\n"},

@@ -34,7 +34,8 @@ func testRestoredCopy(s *story) {
 	createTopic(t, s.sns, "orders.fifo", map[string]string{"FifoTopic": "true", "ArchivePolicy": `{"MessageRetentionPeriod":30}`})
 	snsCall(t, old, "Publish", "TopicArn", archive, "Message", "archived", "MessageGroupId", "g", "MessageDeduplicationId", "1")
 
-	// The old cluster's attempt hangs: its job is due in the backup, and every other call is the copy's.
+	// Block the old cluster's delivery attempt, so that the delivery is still pending in the backup and any later call
+	// must come from the restored cluster.
 	hook, arn := s.confirmedWebhook()
 	release := make(chan struct{})
 	defer close(release)

@@ -13,7 +13,7 @@ import (
 	snstypes "github.com/aws/aws-sdk-go-v2/service/sns/types"
 )
 
-// The AWS SDK for Go v2, as it comes, with topics.
+// TestTopicSDK exercises SNS through the unmodified AWS SDK for Go v2.
 func TestTopicSDK(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir())
@@ -40,7 +40,7 @@ func createTopic(t *testing.T, client *sns.Client, name string, attributes map[s
 	return *out.TopicArn
 }
 
-// subscribe makes a queue and subscribes it; the queue's URL is returned.
+// subscribe creates a queue, subscribes it to topic, and returns the queue's URL.
 func subscribe(t *testing.T, s *served, client *sns.Client, topic, queue string, attributes map[string]string) string {
 	t.Helper()
 	url := createQueue(t, s, queue, nil)

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/internal/cli/clitest"
 )
 
-// printedArgs has a shell expand the command that output prints on an indented line.
+// printedArgs finds the named holdfast command on an indented line of output, and returns its shell-expanded arguments.
 func printedArgs(t *testing.T, output, name string) ([]string, error) {
 	t.Helper()
 	line := regexp.MustCompile(`(?m)^  holdfast (` + name + ` .*)$`).FindStringSubmatch(output)

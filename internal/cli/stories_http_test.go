@@ -9,8 +9,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sns"
 )
 
-// The stories are what happened to users of other brokers. jepsen/conformance/README.md
-// says where each is tested.
+// Each story reproduces a problem that users of other brokers have had. jepsen/conformance/README.md lists where each
+// story is tested.
 func TestWebhookStories(t *testing.T) {
 	t.Parallel()
 	tellStories(t, serveStories(t), map[string]func(*story){
@@ -96,7 +96,7 @@ func storyOneConfirms(s *story) {
 	s.equal("notifications of the bad one", bad.notifications(), 0)
 }
 
-// retries is a subscription's DeliveryPolicy.
+// retries returns a DeliveryPolicy with n retries at a fixed delay.
 func retries(n, seconds int) string {
 	return fmt.Sprintf(`{"healthyRetryPolicy":{"numRetries":%d,"minDelayTarget":%d,"maxDelayTarget":%[2]d}}`, n, seconds)
 }
@@ -147,7 +147,7 @@ func storyCredentials(s *story) {
 	s.equal("body of the second", second.body, first.body)
 	s.confirm(second.envelope.Token)
 
-	h.handle(breakOff) // errors of HTTP clients like to quote the URL
+	h.handle(breakOff) // provokes an HTTP client error, which tends to quote the URL
 	s.publish("fails")
 	s.settle()
 	s.run(0, "pause", arn)

@@ -31,7 +31,7 @@ func TestMailStories(t *testing.T) {
 	})
 }
 
-// reader is a person whose address was subscribed, and who has got the confirmation.
+// reader is an email recipient who has been subscribed and has received the confirmation email.
 type reader struct {
 	story        *story
 	relay        *mailRelay
@@ -59,8 +59,7 @@ func (r *reader) read() (subject, text string) {
 	return subject, string(body)
 }
 
-// scan opens every link of the next mail, as a scanner does, and returns the one that
-// leads to a button.
+// scan opens every link in the next email, as a security scanner does, and returns the link whose page has a button.
 func (r *reader) scan() (withButton string) {
 	s := r.story
 	s.Helper()
@@ -76,7 +75,7 @@ func (r *reader) scan() (withButton string) {
 	return withButton
 }
 
-// press presses the button on the page of a link.
+// press submits the button on the page at link, and checks the response status.
 func (s *story) press(link string, status int) {
 	s.Helper()
 	response, err := http.PostForm(link, nil)
@@ -92,7 +91,7 @@ func storyScanner(s *story, r *reader) {
 	link := r.scan()
 	s.equal("subscription after the scan", s.subscription(r.arn).ARN, r.arn)
 	s.press(link, http.StatusOK)
-	r.scan() // nor does it bring back who has left
+	r.scan() // scanning the next email must not resubscribe the reader
 	s.equal("subscription after the button", s.subscription(r.arn).ARN, "")
 }
 
@@ -129,14 +128,14 @@ func storyLongLines(s *story, r *reader) {
 
 func storyLostConfirmation(s *story, r *reader) {
 	s.equal("ARN", s.subscribe("email", r.address), r.arn)
-	s.run(0, "retry", "--subscription", r.arn) // spares the minute between two confirmations
+	s.run(0, "retry", "--subscription", r.arn) // skips the one-minute wait between confirmation emails
 	second := r.scan()
 	s.press(r.confirmLink, http.StatusOK)
 	s.equal("pending after the old link", s.subscription(r.arn).Pending, false)
 	s.press(second, http.StatusOK)
 }
 
-// Terraform reads the attributes, ignores this refusal by its text, and deletes the topic.
+// Terraform reads the attributes, recognizes the Unsubscribe error by its text and ignores it, and deletes the topic.
 func storyNeverConfirmed(s *story, r *reader) {
 	out, err := s.sns.GetSubscriptionAttributes(s.Context(), &sns.GetSubscriptionAttributesInput{SubscriptionArn: &r.arn})
 	s.must(err)

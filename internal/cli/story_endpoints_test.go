@@ -15,10 +15,10 @@ import (
 	"testing"
 )
 
-// maxArrivals is more than any endpoint of a story gets.
+// maxArrivals exceeds the number of deliveries that any endpoint in a story receives.
 const maxArrivals = 1000
 
-// webhook is an endpoint that keeps what it gets, and answers 200 until told otherwise.
+// webhook is an HTTP endpoint that records its requests, and responds with 200 by default.
 type webhook struct {
 	*httptest.Server
 	posts   chan posted
@@ -28,14 +28,14 @@ type webhook struct {
 type posted struct {
 	*http.Request
 	body     string
-	envelope struct{ Type, MessageID, Message, Token, SubscribeURL string } // zero for a raw body
+	envelope struct{ Type, MessageID, Message, Token, SubscribeURL string } // zero under raw message delivery
 }
 
 func newWebhook(t *testing.T) *webhook {
 	h := &webhook{posts: make(chan posted, maxArrivals)}
 	h.respond(http.StatusOK, "")
 	h.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		handler := *h.handler.Load() // first: whoever sees the post may change the next answer
+		handler := *h.handler.Load() // load first: the test may replace the handler once it sees the post
 		body, _ := io.ReadAll(r.Body)
 		p := posted{Request: r.Clone(r.Context()), body: string(body)}
 		_ = json.Unmarshal(body, &p.envelope)
@@ -55,11 +55,10 @@ func (h *webhook) respond(status int, body string) {
 	})
 }
 
-// breakOff closes the connection without an answer, as a container's port does before its
-// server is up.
+// breakOff closes the connection without a response, as a container's port does before its server is up.
 func breakOff(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 
-// notifications takes all posts that have come, and counts the notifications.
+// notifications drains the received posts, and returns how many of them were notifications.
 func (h *webhook) notifications() (n int) {
 	for len(h.posts) > 0 {
 		if p := <-h.posts; p.Header.Get("x-amz-sns-message-type") == "Notification" {
@@ -80,7 +79,7 @@ func (s *story) confirmedWebhook(attributes ...string) (h *webhook, arn string) 
 	return h, arn
 }
 
-// mailRelay is an SMTP server that keeps what it takes.
+// mailRelay is an SMTP server that records the emails it accepts.
 type mailRelay struct {
 	url      string
 	boxes    sync.Map // address → chan *mail.Message

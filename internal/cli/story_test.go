@@ -16,17 +16,16 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// story is a test of deliveries with a topic of its own, on a broker that it shares.
+// story is a delivery test that has its own topic on a shared broker.
 type story struct {
 	*testing.T
 	broker *served
 	sns    *sns.Client
-	name   string // of the topic, and of its dead-letter queue
-	topic  string // ARN
+	name   string // name of both the topic and its dead-letter queue
+	topic  string // topic ARN
 }
 
-// tellStories runs all at once: they mostly wait, and t.Parallel would run only as many
-// as there are processors.
+// tellStories runs all stories concurrently. They mostly wait, and t.Parallel would limit them to the number of CPUs.
 func tellStories(t *testing.T, broker *served, stories map[string]func(*story)) {
 	client := sns.New(sns.Options{
 		Region: "us-east-1", BaseEndpoint: &broker.API, Credentials: credentials.NewStaticCredentialsProvider("any", "any", ""),
@@ -41,7 +40,7 @@ func tellStories(t *testing.T, broker *served, stories map[string]func(*story)) 
 					"DeliveryPolicy": `{"http":{"defaultHealthyRetryPolicy":{"minDelayTarget":1,"maxDelayTarget":1,"numRetries":100}}}`,
 				})
 				createQueue(t, broker, s.name, map[string]string{"VisibilityTimeout": "600"})
-				defer func() { // before its endpoints give up their ports
+				defer func() { // delete the topic before its endpoints release their ports
 					_, err := client.DeleteTopic(t.Context(), &sns.DeleteTopicInput{TopicArn: &s.topic})
 					s.must(err)
 				}()
@@ -52,7 +51,7 @@ func tellStories(t *testing.T, broker *served, stories map[string]func(*story)) 
 	running.Wait()
 }
 
-// serveStories starts a broker whose time limits no busy machine reaches.
+// serveStories starts a broker with timeouts long enough for a busy machine.
 func serveStories(t *testing.T, args ...string) *served {
 	t.Helper()
 	return serve(t, t.TempDir(), append(args, "--request-timeout", "1m", "--sns-http-timeout", "1m")...)
@@ -90,7 +89,7 @@ func (s *story) await(what string, holds func() bool) {
 	}
 }
 
-// next waits for what an endpoint gets next.
+// next waits for the next delivery to an endpoint, and returns it.
 func next[T any](s *story, arrivals <-chan T) (arrival T) {
 	s.Helper()
 	select {
@@ -105,7 +104,7 @@ func redrivePolicy(queue string) string {
 	return fmt.Sprintf(`{"deadLetterTargetArn":%q}`, testQueueARN(queue))
 }
 
-// trySubscribe subscribes with the story's dead-letter queue, and with attributes: name, value.
+// trySubscribe subscribes endpoint with the story's dead-letter queue. The attributes are alternating names and values.
 func (s *story) trySubscribe(protocol, endpoint string, attributes ...string) (arn string, err error) {
 	in := &sns.SubscribeInput{
 		TopicArn: &s.topic, Protocol: &protocol, Endpoint: &endpoint, ReturnSubscriptionArn: true,
@@ -128,7 +127,7 @@ func (s *story) subscribe(protocol, endpoint string, attributes ...string) strin
 	return arn
 }
 
-// confirm returns the ARN of the subscription that the token has confirmed.
+// confirm confirms a subscription with token, and returns the subscription's ARN.
 func (s *story) confirm(token string) string {
 	s.Helper()
 	out, err := s.sns.ConfirmSubscription(s.Context(), &sns.ConfirmSubscriptionInput{TopicArn: &s.topic, Token: &token})
@@ -136,7 +135,7 @@ func (s *story) confirm(token string) string {
 	return *out.SubscriptionArn
 }
 
-// publish returns the MessageId.
+// publish publishes a message to the story's topic, and returns its MessageId.
 func (s *story) publish(message string) string {
 	s.Helper()
 	return s.publishInput(&sns.PublishInput{Message: &message})
@@ -150,7 +149,7 @@ func (s *story) publishInput(in *sns.PublishInput) string {
 	return *out.MessageId
 }
 
-// run runs a subcommand of topic, which must end with the code.
+// run runs a "holdfast topic" subcommand, and checks its exit code.
 func (s *story) run(code int, args ...string) string {
 	s.Helper()
 	return command(s.T, code, append(append([]string{"topic"}, args...), "--admin", s.broker.Admin)...)
@@ -174,13 +173,13 @@ func (s *story) jobs() []admin.Job {
 	return decode[admin.JobPage](s, s.look("/jobs?arn="+s.topic)).Jobs
 }
 
-// settle waits until the topic has no jobs: what has not arrived by then never will.
+// settle waits until the topic has no pending deliveries, after which nothing more can arrive.
 func (s *story) settle() {
 	s.Helper()
 	s.await("the end of all jobs", func() bool { return len(s.jobs()) == 0 })
 }
 
-// subscription is what the admin port says of one; zero if there is none.
+// subscription returns the admin port's description of a subscription, or the zero value if it does not exist.
 func (s *story) subscription(arn string) admin.Subscription {
 	s.Helper()
 	for _, sub := range decode[admin.TopicSubscriptions](s, s.look("/topics/000000000000/"+s.name+"/subscriptions")).Subscriptions {
@@ -191,14 +190,14 @@ func (s *story) subscription(arn string) admin.Subscription {
 	return admin.Subscription{}
 }
 
-// deadLetters takes and counts those that are there when all jobs have ended.
+// deadLetters waits for all pending deliveries to finish, then drains the dead-letter queue and returns the count.
 func (s *story) deadLetters() int {
 	s.Helper()
 	s.settle()
 	return drain(s.T, s.broker, s.name)
 }
 
-// metric is the value of holdfast_sns_NAME for the topic's deliveries by http.
+// metric returns the value of holdfast_sns_NAME for the topic's HTTP deliveries.
 func (s *story) metric(name string) string {
 	s.Helper()
 	_, rest, _ := strings.Cut(s.look("/metrics"), fmt.Sprintf(`holdfast_sns_%s{account="000000000000",protocol="http",topic=%q} `, name, s.name))
@@ -206,8 +205,7 @@ func (s *story) metric(name string) string {
 	return value
 }
 
-// logged waits for a line of the log about the topic that has the text, and returns all
-// lines about the topic.
+// logged waits for a log line about the topic that contains text, and returns all log lines about the topic.
 func (s *story) logged(text string) (lines string) {
 	s.Helper()
 	s.await(text+" in the log", func() bool {

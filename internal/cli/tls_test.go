@@ -21,7 +21,7 @@ import (
 	"holdfast.internal/internal/cli/cmdutil"
 )
 
-// A certificate is reread on SIGHUP, and a bad one leaves the old in place.
+// SIGHUP reloads the certificate. If the new file is invalid, the old certificate stays in use.
 func TestCertificateIsReread(t *testing.T) {
 	dir := t.TempDir()
 	certFile, keyFile := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
@@ -49,7 +49,7 @@ func TestCertificateIsReread(t *testing.T) {
 	}
 }
 
-// A member rereads what it proves itself with as well.
+// SIGHUP also reloads the certificate that a member presents to its peers.
 func TestPeerCertificateIsReread(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
@@ -94,7 +94,7 @@ func waitForLog(t *testing.T, s *served, text string) {
 	t.Fatalf("got no line with %q in %v", text, timeout)
 }
 
-// servedSerial is the number of the certificate that the API shows.
+// servedSerial returns the serial number of the certificate that the API port presents.
 func servedSerial(t *testing.T, s *served) int64 {
 	t.Helper()
 	conn, err := tls.Dial("tcp", strings.TrimPrefix(s.API, "https://"), &tls.Config{InsecureSkipVerify: true})

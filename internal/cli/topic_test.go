@@ -40,8 +40,8 @@ const testTopicARN = "arn:aws:sns:us-east-1:000000000000:orders"
 
 func testQueueARN(name string) string { return "arn:aws:sqs:us-east-1:000000000000:" + name }
 
-// A queue whose policy no longer lets the topic send: every copy is in the
-// subscription's dead-letter queue, and metric, command line and log tell so.
+// When a queue's policy stops allowing the topic to send, every message goes to the subscription's dead-letter queue,
+// and the metrics, the CLI and the log all report it.
 func TestTopicCommand(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir(), "--queue-policies", "enforce", "--sns-cert-url", "https://sns.example.com")
@@ -102,7 +102,7 @@ func TestTopicCommand(t *testing.T) {
 	}
 }
 
-// drain receives until nothing is left, and returns how many messages there were.
+// drain receives until the queue has no visible messages, and returns the number received.
 func drain(t *testing.T, s *served, queue string) (n int) {
 	t.Helper()
 	for {

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/internal/cli/queuecmd"
 )
 
-// A bounded replay leaves its subscription silent, and log, metrics and command line say so.
+// After a replay with an EndingPoint, the subscription receives no new messages. The log, metrics and CLI report this.
 func TestTopicArchives(t *testing.T) {
 	t.Parallel()
 	s := serve(t, t.TempDir())

@@ -115,7 +115,7 @@ func testCancelledRedrive(s *story) {
 	h.respond(http.StatusNotFound, "")
 	s.publish("m")
 	s.settle()
-	s.run(0, "pause", arn) // which keeps the redrive from ending
+	s.run(0, "pause", arn) // pausing keeps the redrive from finishing
 	said := make(chan string, 1)
 	go func() { said <- s.run(1, "redrive", arn) }()
 	s.await("the start", func() bool { return decode[admin.RedriveProgress](s, s.look("/subscriptions/"+arn+"/redrive")).Running })
@@ -210,7 +210,7 @@ func testRefusedAddress(s *story) {
 	s.contains(s.look("/metrics"), "holdfast_sns_refused_addresses_total 1\n")
 }
 
-// A follower that has not applied the start yet still tells of the redrive before.
+// A follower that has not yet applied the start of a redrive still reports the previous one, which the CLI must ignore.
 func TestRedriveAtNodeThatIsBehind(t *testing.T) {
 	responses := []string{`{"index":7}`, `{"applied":6,"moved":99}`, `{"applied":7,"running":true}`, `{"applied":8,"moved":2,"failure":"gone"}`}
 	var asked atomic.Int32

@@ -27,7 +27,7 @@ func TestTopicMatch(t *testing.T) {
 	if got := match(0, "price=12"); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
-	for i := range 100 { // work is on the second page then
+	for i := range 100 { // pushes the subscription of queue "work" to the second page
 		snsCall(t, s, "Subscribe", "TopicArn", testTopicARN, "Protocol", "sqs", "Endpoint", testQueueARN(fmt.Sprint("gone", i)))
 	}
 	if got := match(0, "price:Number=12"); !strings.Contains(got, "\n1 of 101 subscriptions would receive the message") {

@@ -28,7 +28,7 @@ func TestSubscribeAQueueUnderAccessEnforce(t *testing.T) {
 	do(0, "topic publish b second")
 	wantMentioned(t, do(0, "queue receive q --limit 10"), "first", "second")
 	wantMentioned(t, do(0, "doctor --only trouble"), "0 critical")
-	do(cmdutil.ExitNo, "queue send q m --account 111111111111") // it must not go to the user's own queue of that name
+	do(cmdutil.ExitNo, "queue send q m --account 111111111111") // must not fall back to the user's own queue of that name
 
 	setVariables(t, bob)
 	for _, line := range []string{"queue create x", "queue send q m", "queue receive q", "topic publish a m", "topic subscribe a --queue q"} {
@@ -36,7 +36,7 @@ func TestSubscribeAQueueUnderAccessEnforce(t *testing.T) {
 	}
 }
 
-// Unless policies are enforced, a queue without one accepts every topic of its account.
+// Unless policies are enforced, a queue without a policy accepts messages from every topic in its account.
 func TestSubscribeLocksOutNoOtherTopic(t *testing.T) {
 	t.Parallel()
 	p := newPatient(t)

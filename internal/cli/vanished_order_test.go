@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestOrderThatVanished: on a queue with default settings, a worker hangs for 40 s on one
-// message and never deletes it. The age metric stays green until retention takes it.
+// On a queue with default settings, a consumer repeatedly hangs for 40 s on one message and never deletes it. The
+// oldest-message age metric looks healthy right up until the retention period removes the message.
 func TestOrderThatVanished(t *testing.T) {
 	t.Parallel()
 	const hang, retention = 40 * time.Second, 4 * cmdutil.Day
@@ -61,7 +61,7 @@ func TestOrderThatVanished(t *testing.T) {
 	}
 }
 
-// wantMetric checks a series of the only queue.
+// wantMetric checks the value of a metric for the node's only queue.
 func (p *patient) wantMetric(name, want string) {
 	p.t.Helper()
 	metrics := get(p.t, http.DefaultClient, p.Admin+"/metrics", http.StatusOK)

@@ -21,8 +21,8 @@ import (
 	"holdfast.internal/internal/cli/datacmd"
 )
 
-// writeLog makes a data folder in which a queue saw a send, a receive and a
-// delete, and was refused to be made again.
+// writeLog returns a data directory whose log has a send, a receive, a delete, and a rejected attempt to re-create the
+// queue.
 func writeLog(t *testing.T) (data string) {
 	t.Helper()
 	data = t.TempDir()
@@ -75,11 +75,10 @@ func TestDump(t *testing.T) {
 	}
 }
 
-// The results of what a snapshot covers are unknown; those of what follows are
-// not.
+// The dump has no results for entries that a snapshot covers, but has results for later entries.
 func TestDumpAfterSnapshot(t *testing.T) {
 	t.Parallel()
-	const every = 20 // entries; all of the test are fewer than twice as many, so that one snapshot is taken, whenever
+	const every = 20 // snapshot interval in entries; the test writes fewer than twice this, so exactly one is taken
 	data := t.TempDir()
 	s := serve(t, data, "--test-mode", "--test-snapshot-entries", strconv.Itoa(every))
 	queue := createQueue(t, s, "orders", nil)
@@ -89,7 +88,7 @@ func TestDumpAfterSnapshot(t *testing.T) {
 	snapshot := waitForGroup(t, s, "a snapshot", func(g admin.Group) bool { return g.Snapshot > 0 }).Snapshot
 	send(t, s, queue, "berry")
 	s.stop()
-	results := map[string]int{} // of the sends
+	results := map[string]int{} // counts the sends by their result
 	for _, line := range dump(t, data) {
 		if line.Kind != "SendMessageBatch" {
 			continue
@@ -107,7 +106,7 @@ func TestDumpAfterSnapshot(t *testing.T) {
 	}
 }
 
-// Beside a running node there are no results, and nothing is touched.
+// A dump of a running node's directory shows no results and modifies nothing.
 func TestDumpOfRunningNode(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
@@ -155,7 +154,7 @@ func TestVerify(t *testing.T) {
 	}
 }
 
-// What a start refuses, verify finds, in the same words.
+// The verify command detects the same damage that prevents a node from starting, and reports it in the same words.
 func TestVerifyFindsWhatServeRefuses(t *testing.T) {
 	t.Parallel()
 	healthy := writeLog(t)

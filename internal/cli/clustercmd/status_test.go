@@ -58,14 +58,14 @@ func TestStatusTable(t *testing.T) {
 	})
 }
 
-// TestSilentNodeIsNamed if it can only be one: by its host, or because all others have
-// answered.
+// An unresponsive node is identified by name if that is unambiguous: either its host matches one peer, or all other
+// nodes have responded.
 func TestSilentNodeIsNamed(t *testing.T) {
 	for _, test := range []struct {
 		name   string
-		peers  []string // of n1, which answers, n2 and n3
-		silent string   // admin port
-		n3     bool     // answers as well
+		peers  []string // peer addresses of n1, n2 and n3; n1 always responds
+		silent string   // URL of the unresponsive admin port
+		n3     bool     // whether n3 also responds
 		want   string
 	}{
 		{"by host", []string{"10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"}, "http://10.0.0.3:4567", false, "n3"},
@@ -87,8 +87,7 @@ func TestSilentNodeIsNamed(t *testing.T) {
 	}
 }
 
-// TestSilentNode: one that accepts connections and says nothing, as one that was paused
-// does, is named in words.
+// A node that accepts connections but never responds, such as a paused process, produces a readable error message.
 func TestSilentNode(t *testing.T) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

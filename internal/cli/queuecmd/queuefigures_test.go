@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 )
 
-// The figures that the scripts of TestQueueCommand cannot hold still.
+// This test covers the statistics that vary too much between runs for the scripts of TestQueueCommand.
 func TestQueueShowFigures(t *testing.T) {
 	for _, test := range []struct {
 		figures admin.QueueFigures

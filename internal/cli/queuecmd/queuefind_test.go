@@ -13,7 +13,7 @@ import (
 func TestQueueFindOverSeveralRequests(t *testing.T) {
 	const first = `{"messages":[{"body":"apple"}],"scanned":10000,"next":"1"}`
 	for name, test := range map[string]struct {
-		pages         map[string]string // by cursor
+		pages         map[string]string // response bodies, keyed by pagination cursor
 		last, failure string
 	}{
 		"past an empty page": {

@@ -30,7 +30,7 @@ func TestAdminURLNamesAHostInTheCertificate(t *testing.T) {
 	}
 }
 
-// issueAdminCertificate returns the flags for a new certificate of n1 and hosts.
+// issueAdminCertificate issues a certificate for n1 and hosts, and returns the flags that use it.
 func issueAdminCertificate(t *testing.T, hosts ...string) []string {
 	t.Helper()
 	now := time.Now()

@@ -26,8 +26,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// A node that must not go on breaks its connections before it ends, and ends
-// even if nobody takes the last line of its log.
+// After a fatal error, a node closes its connections before it exits, and exits even if writing its last log line
+// blocks.
 func TestFailStop(t *testing.T) {
 	api, err := httpapi.New(stoppedClock{}, httpapi.Config{})
 	if err != nil {
@@ -72,8 +72,8 @@ func TestFailStop(t *testing.T) {
 	}
 }
 
-// A node that ends itself closes its ports, and who sees that must not end the process
-// first, with another exit code. Nor must a stop that has begun.
+// A fatal error determines the exit code. Neither the goroutine that sees the ports close nor a shutdown already in
+// progress may exit first with a different code.
 func TestFailStopDecidesTheExitCode(t *testing.T) {
 	for name, ask := range map[string]func(stop func()){
 		"a port has ended":    func(func()) {},
@@ -102,13 +102,13 @@ func TestFailStopDecidesTheExitCode(t *testing.T) {
 	}
 }
 
-// stoppedClock is the part of a broker that answers need which ask it nothing.
+// stoppedClock implements just enough of Broker for responses that need no broker state.
 type stoppedClock struct{ httpapi.Broker }
 
 func (stoppedClock) Now() sqs.Time { return 0 }
 
-// beginRequest returns a connection that the server knows of: it has answered
-// one request, and got the first byte of another.
+// beginRequest returns a connection with a request in progress: the server has responded to one request, and the first
+// byte of the next has been sent.
 func beginRequest(t *testing.T, port net.Listener) net.Conn {
 	t.Helper()
 	client, err := net.Dial("tcp", port.Addr().String())
@@ -133,7 +133,7 @@ func beginRequest(t *testing.T, port net.Listener) net.Conn {
 	return client
 }
 
-// stuckWriter takes nothing until it is closed.
+// stuckWriter blocks every write until the channel is closed.
 type stuckWriter chan struct{}
 
 func (w stuckWriter) Write(p []byte) (int, error) {
@@ -163,7 +163,7 @@ func TestLimitMemory(t *testing.T) {
 			debug.SetMemoryLimit(math.MaxInt64)
 			if tt.byHand > 0 {
 				t.Setenv("GOMEMLIMIT", tt.byHand.String())
-				debug.SetMemoryLimit(int64(tt.byHand)) // as the runtime does at its start
+				debug.SetMemoryLimit(int64(tt.byHand)) // the Go runtime applies GOMEMLIMIT only at startup
 			}
 			var log strings.Builder
 			state := limitMemory(tt.flag, slog.New(slog.NewTextHandler(&log, nil)))
@@ -195,9 +195,9 @@ func TestGCPercent(t *testing.T) {
 	}
 }
 
-// A hangup while the node starts waits until it has: it does not end the process.
+// A SIGHUP during startup is handled once the node has started, and does not kill the process.
 func TestHangupDuringStart(t *testing.T) {
-	seen := make(chan os.Signal, 1) // keeps a hangup from ending the tests
+	seen := make(chan os.Signal, 1) // keeps SIGHUP from killing the test process
 	signal.Notify(seen, syscall.SIGHUP)
 	defer signal.Stop(seen)
 	hangsUp := writerFunc(func(line []byte) {
@@ -223,7 +223,7 @@ func TestHangupDuringStart(t *testing.T) {
 	}
 }
 
-// writerFunc is called with each line of a log.
+// writerFunc adapts a function to io.Writer, so that it is called with each log line.
 type writerFunc func(line []byte)
 
 func (w writerFunc) Write(line []byte) (int, error) {

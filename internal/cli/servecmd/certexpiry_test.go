@@ -38,12 +38,12 @@ func TestExpiryIsRepeatedSeldom(t *testing.T) {
 	}
 }
 
-// TestExpiryIsTold from 30 days before it on, or a third of a short validity.
+// Expiry warnings begin 30 days before a certificate expires, or in the last third of a short validity period.
 func TestExpiryIsTold(t *testing.T) {
 	begin, day := time.Unix(1_800_000_000, 0), 24*time.Hour
 	for _, test := range []struct {
 		validity, age time.Duration
-		want          string // level; empty: nothing is said
+		want          string // expected log level; empty means that nothing is logged
 	}{
 		{365 * day, 334 * day, ""},
 		{365 * day, 336 * day, "WARN"},

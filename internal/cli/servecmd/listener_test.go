@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// poorListener fails to accept with each of the errors in turn.
+// poorListener is a listener whose Accept returns each of errs in turn.
 type poorListener struct {
 	net.Listener
 	errs []error
@@ -25,8 +25,7 @@ func (l *poorListener) Accept() (net.Conn, error) {
 	return nil, &net.OpError{Op: "accept", Net: "tcp", Err: os.NewSyscallError("accept4", err)}
 }
 
-// A port outlives a time without file descriptors, and says so once; but not its
-// listener.
+// Accept retries when file descriptors run out, and logs that once. It does return a permanent listener error.
 func TestPortOutlivesWantOfDescriptors(t *testing.T) {
 	inner, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -52,7 +51,7 @@ func TestPortURL(t *testing.T) {
 		"10.0.0.1:80":    "http://10.0.0.1:80",
 		"[::1]:4566":     "http://[::1]:4566",
 		"0.0.0.0:4566":   "http://127.0.0.1:4566",
-		"[::]:4566":      "http://127.0.0.1:4566", // what the system says of 0.0.0.0, too
+		"[::]:4566":      "http://127.0.0.1:4566", // the OS also reports a listener on 0.0.0.0 as [::]
 	} {
 		if got := portURL("http", net.TCPAddrFromAddrPort(netip.MustParseAddrPort(address))); got != want {
 			t.Errorf("%s: got %s, want %s", address, got, want)

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A duration has its unit in both forms of the log, wherever it is.
+// Durations are logged with their unit in both log formats, including in groups and in attributes added by With.
 func TestDurationsAreSpelled(t *testing.T) {
 	for _, format := range []string{"json", "text"} {
 		var out bytes.Buffer

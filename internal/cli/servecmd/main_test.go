@@ -15,11 +15,11 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// timeout is how long a test waits for what should come at once: a machine that has
-// stood still, or has ten times too much to do, is no fault of the broker.
+// timeout bounds the wait for something that should happen immediately. It is long so that a stalled or overloaded
+// machine does not fail the test.
 const timeout = time.Minute
 
-// newServeFlags are the flags of a command line of serve.
+// newServeFlags parses args as the flags of the serve command.
 func newServeFlags(t *testing.T, args ...string) *serveFlags {
 	t.Helper()
 	var c ServeCommand

@@ -96,7 +96,7 @@ func testCtrlC(q *queue) {
 	gate := filepath.Join(q.TempDir(), "gate")
 	w := q.start("--concurrency=1", "--exec", fmt.Sprintf(`echo running; until test -e %q; do sleep 0.05; done`, gate))
 	w.await("running")
-	syscall.Kill(-w.Process.Pid, syscall.SIGTERM) // to the whole group, as a terminal does; tests may inherit an ignored SIGINT
+	syscall.Kill(-w.Process.Pid, syscall.SIGTERM) // signal the whole group, as a terminal does; not SIGINT, which may be ignored here
 	w.await("worker is stopping")
 	os.WriteFile(gate, nil, 0o600)
 	w.expectExit(0)
@@ -156,7 +156,7 @@ func testSecondSignal(q *queue) {
 
 func testKilledWorker(q *queue) {
 	q.send("m")
-	w := q.start("--exec", "cat >/dev/null; sleep 600 & echo running; wait") // the body follows the guard
+	w := q.start("--exec", "cat >/dev/null; sleep 600 & echo running; wait") // stdin is written only once the guard process runs
 	w.await("running")
 	w.signal(syscall.SIGKILL)
 	w.expectExit(-1)
@@ -192,7 +192,7 @@ func testRestarts(q *queue) {
 	}
 }
 
-// queue is a queue with a maxReceiveCount of 2.
+// queue is a test queue whose redrive policy has a maxReceiveCount of 2.
 type queue struct {
 	*testing.T
 	binary, endpoint string
@@ -226,7 +226,7 @@ func (q *queue) expectCounts(visible, hidden, dead int) {
 	}
 }
 
-// expectReleased checks that n messages are visible, and that none of their receives has counted.
+// expectReleased checks that n messages are visible, and that earlier receives did not raise their receive counts.
 func (q *queue) expectReleased(n int) {
 	q.Helper()
 	q.expectCounts(n, 0, 0)
@@ -237,7 +237,7 @@ func (q *queue) expectReleased(n int) {
 	}
 }
 
-// process is a running holdfast work.
+// process is a running "holdfast work" process.
 type process struct {
 	*exec.Cmd
 	t      *testing.T
@@ -276,7 +276,7 @@ func (p *process) await(text string) string {
 	return ""
 }
 
-// wait waits for the worker and for all commands, which share its output.
+// wait waits until the worker and all its child commands, which share its output pipe, have exited.
 func (p *process) wait() {
 	p.t.Helper()
 	for p.output.Scan() {

@@ -22,8 +22,8 @@ import (
 
 const timeout = time.Minute
 
-// scriptRunner returns a runner, and the read end of its commands' output. That reaches EOF when
-// the runner's stdout is closed and all processes have exited.
+// scriptRunner returns a runner and the read end of its commands' output pipe. The pipe reaches EOF once the runner's
+// stdout is closed and all processes have exited.
 func scriptRunner(t *testing.T, script string) (*runner, *os.File) {
 	output, stdout, err := os.Pipe()
 	if err != nil {
@@ -47,7 +47,7 @@ func expectNoProcessLeft(t *testing.T, r *runner, output *os.File) {
 
 func TestCommandResults(t *testing.T) {
 	for script, want := range map[string]string{
-		`exit 0`:                                "<nil>", // without reading its input
+		`exit 0`:                                "<nil>", // succeeds without reading its input
 		`b=$(cat); test ${#b} -eq 1048576`:      "<nil>",
 		`sleep 600 <&0 & exit 0`:                "<nil>",
 		`exit 1`:                                "exit status 1",
@@ -91,7 +91,7 @@ func TestTerminatedCommandNeverSucceeds(t *testing.T) {
 	}
 }
 
-// outputAfterCancel cancels the handler when its command has written a byte, and returns the rest.
+// outputAfterCancel cancels the handler after its command has written one byte, and returns the remaining output.
 func outputAfterCancel(t *testing.T, r *runner, output *os.File) string {
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() {
@@ -133,7 +133,7 @@ func TestCommandSignaledWithTheWorkerIsDeferred(t *testing.T) {
 
 func TestCommandWithoutAGuardIsLogged(t *testing.T) {
 	for size, want := range map[int]bool{1: false, 4 << 20: true} {
-		t.Setenv("SQS_ATTR_OUTER", strings.Repeat("x", size)) // only the guard inherits it, and exec limits its size
+		t.Setenv("SQS_ATTR_OUTER", strings.Repeat("x", size)) // only the guard process inherits this; 4 MiB makes its exec fail
 		r, _ := scriptRunner(t, `cat`)
 		var log strings.Builder
 		r.log = slog.New(slog.NewTextHandler(&log, nil))

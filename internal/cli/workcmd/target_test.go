@@ -6,7 +6,7 @@ func TestResolveTarget(t *testing.T) {
 	const other = "https://broker.test"
 	for _, test := range []struct {
 		queue, endpoint string
-		want            target // zero for an error
+		want            target // the zero value means that an error is expected
 	}{
 		{"q.fifo", "", target{defaultEndpoint, "q.fifo", "q.fifo", ""}},
 		{other + "/111111111111/q", "", target{other, other + "/111111111111/q", "q", ""}},

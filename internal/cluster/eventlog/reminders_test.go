@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// What a node hears before it leads is old, as when it replays its log at a start.
+// Events that a node sees before it becomes leader, such as during log replay at startup, are old and cause no
+// reminders.
 func TestRemindersOnlyOfWhatTheLeaderHears(t *testing.T) {
 	leads := false
 	r := reminders[string]{elapsed: func() time.Duration { return 0 }, leads: func() bool { return leads }}

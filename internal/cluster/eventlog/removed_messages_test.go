@@ -26,7 +26,7 @@ func TestRemovalLog(t *testing.T) {
 		}
 		out.Reset()
 	}
-	remove(sqs.ByRetention, 9, time.Hour) // replayed
+	remove(sqs.ByRetention, 9, time.Hour) // seen during log replay, before the node is leader
 	leads = true
 	remove(sqs.ByPurge, 0, 0)
 	want("")

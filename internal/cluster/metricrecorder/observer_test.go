@@ -41,7 +41,7 @@ func TestSnapshotErasesTheMetricsOfAnAccountThatWasDeletedMeanwhile(t *testing.T
 	check(snapshot.Persist(sink))
 
 	store, minute := metricstore.New(), metricstore.MinuteOf(now, time.Minute)
-	for i, want := range []int{0, 1} { // the second snapshot leaves the new account's metric
+	for i, want := range []int{0, 1} { // the second restore must keep the re-created account's metric
 		datum := metricstore.Datum{Metric: metricstore.Metric{Account: tenant, Namespace: "n", Name: "m"}, Minute: minute, Stats: metricstore.Stats{Count: 1}}
 		store.Put(uint64(1+10*i), minute, []metricstore.Datum{datum})
 		follower := raftfsm.New(wal.NewBodies(), nil)

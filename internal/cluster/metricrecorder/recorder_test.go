@@ -21,18 +21,18 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// fixture is a recorder on a state machine. Minute 0 begins with the bubble.
+// fixture is a Recorder on a test state machine. Minute 0 begins when the synctest bubble starts.
 type fixture struct {
 	*metricrecorder.Recorder
 	t       *testing.T
 	machine *testmachine.Machine
 	store   *metricstore.Store
 	first   metricstore.Minute
-	step    atomic.Int64 // how far cluster time is ahead of the bubble's
+	step    atomic.Int64 // offset of cluster time from the synctest clock
 	down    atomic.Bool
 }
 
-// start runs a recorder, and returns a second into minute 0.
+// start runs a recorder, and returns when one second of minute 0 has passed.
 func start(t *testing.T, part metricrecorder.Part, members metricrecorder.Members) *fixture {
 	t.Helper()
 	machine, err := testmachine.Start(nil, 0)
@@ -43,7 +43,7 @@ func start(t *testing.T, part metricrecorder.Part, members metricrecorder.Member
 	return startOn(t, machine, part, members)
 }
 
-// startOn is start for a cluster that exists.
+// startOn is like start, but uses an existing state machine.
 func startOn(t *testing.T, machine *testmachine.Machine, part metricrecorder.Part, members metricrecorder.Members) *fixture {
 	parts := []metricrecorder.Part{part}
 	f := &fixture{t: t, machine: machine, store: metricstore.New(metricrecorder.Schemas(parts)...), first: metricstore.MinuteOf(testmachine.Now(), time.Minute)}
@@ -60,7 +60,7 @@ func startOn(t *testing.T, machine *testmachine.Machine, part metricrecorder.Par
 	return f
 }
 
-// expect compares the sums from minute 0 on: ? is unknown, and ~ marks a provisional value.
+// expect checks the per-minute sums starting at minute 0. In want, "?" is unknown and "~" marks a provisional value.
 func (f *fixture) expect(want string) {
 	f.t.Helper()
 	f.expectOf(metric, want)
@@ -154,7 +154,8 @@ func TestClockSteps(t *testing.T) {
 	}
 }
 
-// expectWithoutData checks a local count of zero and a custom metric that nobody has put.
+// expectWithoutData checks two metrics without data against want: a built-in count of zero, and an unused custom
+// metric.
 func (f *fixture) expectWithoutData(want string) {
 	f.t.Helper()
 	f.expect(want)
@@ -181,7 +182,7 @@ func TestMinuteOfARestartIsUnknown(t *testing.T) {
 
 func TestMinutesAroundAnOutageAreUnknown(t *testing.T) {
 	for outage, want := range map[time.Duration]string{
-		65 * time.Second:  "0 0 0 0 0", // as short as an election
+		65 * time.Second:  "0 0 0 0 0", // a short outage, such as an election, leaves no gap
 		90 * time.Second:  "0 ? ? 0 0",
 		125 * time.Second: "0 ? ? 0 0",
 		150 * time.Second: "0 ? ? ? 0",
@@ -198,7 +199,7 @@ func TestMinutesAroundAnOutageAreUnknown(t *testing.T) {
 	}
 }
 
-// follower is a member whose leader gives one response per minute. An empty one never arrives.
+// follower fakes a member that gets one response per minute from its leader. An empty string is a lost response.
 type follower struct{ responses []string }
 
 func (*follower) Self() string   { return "follower" }
@@ -236,7 +237,7 @@ func TestCounterThatASeriesGainsDoesNotSpike(t *testing.T) {
 	})
 }
 
-// After a restart, a snapshot may have replaced the log entries with that data.
+// The current minute must be saved at shutdown, because a snapshot may replace the log entries that hold its data.
 func TestStoppingSavesTheOpenMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		machine, logger := start(t, metricrecorder.Part{}, nil).machine, slog.New(slog.DiscardHandler)

@@ -15,7 +15,7 @@ func TestErasedAccountStaysErasedAndKeepsItsNewMetrics(t *testing.T) {
 	s.Put(2, start+1, []Datum{{neighbor, "", start, one(7)}})
 	deleted := (start + 1).Start(time.Minute)
 	s.EraseAccount(account, deleted, start+1)
-	add(s, start+1, reading("secret-queue", 2)) // it was read before the deletion
+	add(s, start+1, reading("secret-queue", 2)) // a sample taken before the account was deleted
 	s.Save()
 	if listed, _ := s.List(Filter{Account: account}, "", 10); len(listed) > 0 || bytes.Contains(d.contents(), []byte("secret")) {
 		t.Errorf("got %v, and the file %q", listed, d.contents())
@@ -28,7 +28,7 @@ func TestErasedAccountStaysErasedAndKeepsItsNewMetrics(t *testing.T) {
 	saveMinute(s, 2)
 
 	restarted := d.open()
-	restarted.EraseAccount(account, deleted, start+1) // the log is replayed
+	restarted.EraseAccount(account, deleted, start+1) // log replay repeats the erasure
 	for _, s := range []*Store{s, restarted} {
 		expectSaved(t, s, "- - 3")
 		expect(t, s, neighbor, "7 - -")
@@ -39,7 +39,7 @@ func TestEraseAccountDoesNotWaitForSave(t *testing.T) {
 	d := newDisk(t, testSchema(10))
 	s := d.open()
 	saveMinute(s, 0)
-	s.file.DiskIsLow = func() bool { // called during Save, so waiting for it would deadlock
+	s.file.DiskIsLow = func() bool { // runs inside Save, so EraseAccount would deadlock if it waited for Save
 		s.EraseAccount(account, (start + 1).Start(time.Minute), start+1)
 		return false
 	}

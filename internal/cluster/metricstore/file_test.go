@@ -54,7 +54,7 @@ func (d *disk) expectLog(text string, times int) {
 	}
 }
 
-// saveMinute gives the queue and the custom metric the value i+1 in minute i.
+// saveMinute records the value i+1 in minute i for the queue and the custom metric, and saves the store.
 func saveMinute(s *Store, i int) {
 	m := start + Minute(i)
 	s.Put(uint64(i+1), m, []Datum{{customNamed("secret-metric"), "", m, one(float64(i + 1))}})
@@ -68,7 +68,7 @@ func expectSaved(t *testing.T, s *Store, want string) {
 	expect(t, s, customNamed("secret-metric"), want)
 }
 
-// threeMinutes returns the size of the file after each.
+// threeMinutes saves three minutes of data, and returns the file size after each minute.
 func (d *disk) threeMinutes() (sizes []int) {
 	s := d.open()
 	for i := range 3 {
@@ -90,7 +90,7 @@ func TestDamageLosesOnlyWhatFollowsIt(t *testing.T) {
 				minutes, _ := slices.BinarySearch(sizes, offset+1)
 				for _, data := range [][]byte{flipped, intact[:offset], append(intact[:offset:offset], make([]byte, 100)...)} {
 					if bytes.HasPrefix(data, intact[:offset+1]) {
-						continue // the byte was zero
+						continue // zeroing changed nothing, because the byte was already zero
 					}
 					d.write(data)
 					expectSaved(t, d.open(), []string{"? ? ?", "1 ? ?", "1 2 ?"}[minutes])
@@ -132,7 +132,7 @@ func TestFileOfAnotherLogOrKeyIsDiscarded(t *testing.T) {
 			if _, err := os.Stat(d.Path); err == nil {
 				t.Error("the file is still there")
 			}
-			saveMinute(s, 0) // its index is new again
+			saveMinute(s, 0) // this log index is accepted again, since the history was discarded
 			expectSaved(t, s, "1 ? ?")
 		})
 	}

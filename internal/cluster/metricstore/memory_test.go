@@ -32,8 +32,9 @@ func nameOf(schema *metricstore.Schema, i int) string {
 	return fmt.Sprintf("%0*d", length, i)
 }
 
-// fill adds two minutes of the product's schemas, and returns the memory used. A ring has its full size
-// from its first value on. Every column is in use, with millions of events a minute and sizes beyond 32 bits.
+// fill adds two minutes of data for the production schemas, and returns the memory used. Two minutes suffice because a
+// ring buffer reaches its full size with its first value. Every column is used, with millions of events per minute and
+// sizes beyond 32 bits.
 func fill(t *testing.T, count func(*metricstore.Schema) int, customSeries int) (mebibytes float64) {
 	schemas, before := metricrecorder.Schemas(services.All().Metrics()), liveHeap()
 	s := metricstore.New(schemas...)
@@ -73,7 +74,7 @@ func fill(t *testing.T, count func(*metricstore.Schema) int, customSeries int) (
 }
 
 func TestFullStoreStaysWithin144MiB(t *testing.T) {
-	perKept := testenv.Size(t, 51, 51, 500) // 50 are tracked
+	perKept := testenv.Size(t, 51, 51, 500) // the store tracks 50 resources for each one that it keeps
 	if used := fill(t, func(s *metricstore.Schema) int { return perKept * s.Keep }, 2*metricstore.MaxCustomSeries); used > 144 {
 		t.Errorf("got %.1f MiB", used)
 	}

@@ -15,10 +15,10 @@ type cell struct {
 
 type modelQueue struct {
 	Reading
-	atLastSample []uint64 // nil if it was created since
+	atLastSample []uint64 // values at the last sample; nil if the queue was created after it
 }
 
-// model drives a store at random, and remembers every minute of every metric.
+// model applies random operations to a store, and tracks the expected value of every metric for every minute.
 type model struct {
 	*testing.T
 	*rand.Rand
@@ -26,14 +26,14 @@ type model struct {
 	store  *Store
 	minute Minute
 	index  uint64
-	log    []func() // the calls of Put
+	log    []func() // past calls of Put, kept for replay
 
 	queues     map[string]*modelQueue
-	deleted    map[string]bool            // at some time
-	cells      map[string]map[Minute]cell // by metric name and queue; a minute without a cell is unknown
+	deleted    map[string]bool            // queues that have ever been deleted
+	cells      map[string]map[Minute]cell // keyed by metric name and queue; a minute without a cell is unknown
 	custom     map[Minute]Stats
 	onTime     map[Minute]bool
-	continuous bool // the last minute was sampled on time by this process
+	continuous bool // whether this process sampled the previous minute on time
 }
 
 var modelQueues = []string{"pinned", "a", "b", "c", "d"}
@@ -121,7 +121,7 @@ func (m *model) restart() {
 	}
 }
 
-// want aggregates the cells of a period, of which the store has data as of the last closed minute.
+// want returns the expected aggregate for the period that starts at from, where last is the store's last closed minute.
 func want(cellAt func(Minute) cell, last, from Minute, period int) (p Point) {
 	end := from + Minute(period)
 	expired := func(m Minute) bool { return m-m%CoarsePeriod <= last-KeptMinutes }
@@ -154,11 +154,12 @@ func (m *model) check(exact bool) {
 		series := m.store.Read(metric, from, period, 4)[0]
 		for i, got := range series.Points {
 			want := want(cellAt, last, from+Minute(i*period), period)
-			got.Timely = Stats{}                     // tested with alarms, in package metricquery
-			if metric.Name == "Size" && period > 1 { // a block has only the mean of its minutes
+			got.Timely = Stats{}                     // Timely is tested with alarms, in package metricquery
+			if metric.Name == "Size" && period > 1 { // a coarse block stores only the mean of its minutes
 				got.Min, got.Max = want.Min, want.Max
 			}
-			// A series that was not kept may have unknown minutes. If it was deleted, its zeros are gone.
+			// A series that the store did not keep may have extra unknown minutes. A deleted queue's series loses its
+			// zero values.
 			explained := series.Partial && got.Unknown > want.Unknown && got.Sum <= want.Sum ||
 				!exact && m.deleted[metric.Dimensions[0].Value] && got.Unknown == want.Unknown && got.Sum == want.Sum
 			if got != want && (exact || !explained || got.Count > want.Count) {

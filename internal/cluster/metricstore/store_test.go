@@ -12,10 +12,10 @@ import (
 
 const (
 	account = "000000000000"
-	start   = Minute(29_000_000) // begins a block
+	start   = Minute(29_000_000) // aligned to the start of a coarse block
 )
 
-// The columns of testSchema.
+// Column indexes in testSchema.
 const (
 	depth = iota
 	sent
@@ -56,7 +56,7 @@ func sampleOf(s *Store, m Minute, readings ...Reading) Sample {
 
 func add(s *Store, m Minute, readings ...Reading) { s.Add(sampleOf(s, m, readings...)) }
 
-// expect compares the sums of the minutes from start on: "-" is missing, "?" unknown and "~" provisional.
+// expect checks the per-minute sums of m, beginning at start. In want, "-" is missing, "?" unknown and "~" provisional.
 func expect(t *testing.T, s *Store, m Metric, want string) {
 	t.Helper()
 	var got []string
@@ -197,7 +197,7 @@ func TestClockThatWentBackStartsANewHistory(t *testing.T) {
 	add(s, start+1000, reading("q", 9))
 	add(s, start, reading("q", 1))
 	add(s, start+1, reading("q", 2))
-	add(s, start, reading("q", 9)) // a small step is waited out
+	add(s, start, reading("q", 9)) // after a small step back, samples are ignored until the clock catches up
 	s.Put(1, start+2, []Datum{{customNamed("m"), "", start + 1, one(4)}})
 	expect(t, s, queueMetric("Depth", "q"), "1 2 ?")
 	expect(t, s, customNamed("m"), "- 4 ?")
@@ -232,7 +232,7 @@ func TestCustomMetricIsUnknownWhereEntriesWereMissed(t *testing.T) {
 		s.Put(index, m, []Datum{{customNamed("m"), "", m, one(1)}})
 		s.Add(Sample{Minute: m, Index: index})
 	}
-	s.Restored(70, start+6) // nothing was missed
+	s.Restored(70, start+6) // this snapshot skips no log entries, so it adds no unknown minutes
 	expect(t, s, customNamed("m"), "1 1 1 1? 1? 1? 1")
 	expect(t, s, customNamed("never put"), "- - - ? ? ? -")
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestAppendsAreBounded by their bytes; a request has one entry at least.
+// AppendEntries requests are limited by their size in bytes, but always include the first entry.
 func TestAppendsAreBounded(t *testing.T) {
 	for _, test := range []struct {
 		name  string

@@ -6,7 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// commitRecorder is a transport that notes the commit index of the request that it is given.
+// commitRecorder is a transport that records the commit index of the last request sent through it.
 type commitRecorder struct {
 	Transport
 	commit uint64

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The test plays raft's part: it reads responses up to the first rejection, and sends on.
+// The test behaves as raft does: it stops reading responses at the first rejection, but keeps sending requests.
 func TestPipelineDoesNotBlockAfterARejection(t *testing.T) {
 	var ends [2]*raft.NetworkTransport
 	for i := range ends {
@@ -39,7 +39,7 @@ func TestPipelineDoesNotBlockAfterARejection(t *testing.T) {
 		for (<-p.Consumer()).Response().Success {
 		}
 	}()
-	defer time.AfterFunc(20*time.Second, func() { p.Close() }).Stop() // ends a deadlock
+	defer time.AfterFunc(20*time.Second, func() { p.Close() }).Stop() // breaks a deadlock, so that the test fails instead of hanging
 
 	var index uint64
 	for err == nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// scriptedFollower answers heartbeats as it is told, and counts what its pipeline gets.
+// scriptedFollower responds to heartbeats with a preset result, and counts the requests sent to its pipeline.
 type scriptedFollower struct {
 	Transport
 	success  bool
@@ -43,8 +43,9 @@ type countedAppend struct {
 func (a countedAppend) Request() *raft.AppendEntriesRequest { return a.args }
 
 func TestOnlyRepeatsAreLeftOut(t *testing.T) {
-	// Heartbeats are answered, refused, failed, or answered by another. Requests are empty or have
-	// an entry, and are in brackets if they must be left out. commit raises the commit index.
+	// In a script, "answered", "refused" and "failed" are heartbeat results, and "another" is a heartbeat response from
+	// a different node. "empty" and "entry" are append requests, in brackets if the transport must suppress them.
+	// "commit" raises the commit index.
 	quietSecond := strings.Repeat("answered [empty] ", maxRepeatsLeftOut)
 	for name, script := range map[string]string{
 		"idle":                 "answered empty " + quietSecond + "answered empty answered [empty]",
@@ -72,7 +73,7 @@ func TestOnlyRepeatsAreLeftOut(t *testing.T) {
 				case "answered", "refused":
 					heartbeat("n2", step == "answered", nil)
 				case "failed":
-					heartbeat("n2", true, io.EOF) // raft reuses the last response
+					heartbeat("n2", true, io.EOF) // success is still true, because raft reuses the previous response
 				case "another":
 					heartbeat("n3", true, nil)
 				case "commit":

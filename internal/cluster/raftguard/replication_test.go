@@ -46,7 +46,7 @@ func (f *acceptingFollower) InstallSnapshot(
 	return err
 }
 
-// sender is the guard of a node in term 3.
+// sender is the Guard of a node that replicates to a fake follower in term 3.
 type sender struct {
 	*Guard
 	follower acceptingFollower
@@ -142,11 +142,11 @@ func TestOutageEndsThePauseBetweenSnapshots(t *testing.T) {
 	})
 }
 
-// failingFollower responds to heartbeats, and to the first other requests with failures.
+// failingFollower accepts heartbeats, but fails its first append requests with the errors in failures.
 type failingFollower struct {
 	Transport
-	failures []error // nil is a rejection
-	entries  []int   // of each request
+	failures []error // a nil error means that the follower rejects the request
+	entries  []int   // number of entries in each request
 }
 
 func (f *failingFollower) AppendEntries(_ raft.ServerID, _ raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (err error) {

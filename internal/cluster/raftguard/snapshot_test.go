@@ -19,7 +19,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// indexFSM knows the index that it has reached, and nothing else.
+// indexFSM is a state machine whose only state is its last applied index.
 type indexFSM struct {
 	mu       sync.Mutex
 	applied  uint64
@@ -54,8 +54,7 @@ func (f *indexFSM) Restore(r io.ReadCloser) error {
 	return err
 }
 
-// guarded is a follower with a guard on stores on disk, and the leader's
-// transport.
+// guarded is a test follower with a Guard and on-disk stores, plus a transport through which the test acts as leader.
 type guarded struct {
 	t         *testing.T
 	fsm       *indexFSM
@@ -72,7 +71,7 @@ type guarded struct {
 	installed []error
 }
 
-// keptOpen is a transport that raft does not close.
+// keptOpen wraps a transport so that raft cannot close it.
 type keptOpen struct{ Transport }
 
 func (keptOpen) Close() error { return nil }
@@ -153,7 +152,7 @@ func header() raft.RPCHeader {
 	return raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("l"), Addr: []byte("l")}
 }
 
-// append has the leader of a term send the entries from first to last.
+// append sends the entries from before+1 to last as the leader of term, and reports whether the follower accepted them.
 func (f *guarded) append(term, before, beforeTerm, last, commit uint64) bool {
 	f.t.Helper()
 	request := &raft.AppendEntriesRequest{RPCHeader: header(), Term: term, PrevLogEntry: before, PrevLogTerm: beforeTerm, LeaderCommitIndex: commit}
@@ -167,7 +166,7 @@ func (f *guarded) append(term, before, beforeTerm, last, commit uint64) bool {
 	return response.Success
 }
 
-// installRequest is that of the leader of term 3.
+// installRequest returns an InstallSnapshot request from the leader of term 3.
 func (f *guarded) installRequest(index, term uint64, size int) *raft.InstallSnapshotRequest {
 	return &raft.InstallSnapshotRequest{
 		RPCHeader: header(), SnapshotVersion: raft.SnapshotVersionMax, Term: 3, LastLogIndex: index, LastLogTerm: term,
@@ -175,7 +174,7 @@ func (f *guarded) installRequest(index, term uint64, size int) *raft.InstallSnap
 	}
 }
 
-// install has the leader of term 3 send a snapshot.
+// install sends a snapshot to the follower as the leader of term 3.
 func (f *guarded) install(index, term uint64, state io.Reader, size int) (bool, error) {
 	f.t.Helper()
 	var response raft.InstallSnapshotResponse
@@ -189,9 +188,9 @@ func TestGuard(t *testing.T) {
 	for _, c := range []struct {
 		name        string
 		index, term uint64
-		tries       int // until it is answered with success
+		tries       int // number of attempts until the install succeeds
 		restored    int
-		first, last uint64 // of the log after that
+		first, last uint64 // expected bounds of the log afterward
 	}{
 		{"conflicting in the middle", 6, 3, 2, 1, 0, 0},
 		{"conflicting at the end", 10, 3, 2, 1, 0, 0},
@@ -258,8 +257,7 @@ func TestGuardHearsHowInstallsEnd(t *testing.T) {
 	})
 }
 
-// A crash after a snapshot was installed and before the log that conflicts with it
-// was dropped.
+// The node crashes after installing a snapshot, but before dropping the log entries that conflict with it.
 func TestGuardAfterCrash(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newGuarded(t)
@@ -287,7 +285,8 @@ func TestGuardAfterCrash(t *testing.T) {
 	})
 }
 
-// The log behind what is in the newest snapshot, and before it, stays at a start.
+// At startup, RepairLog keeps a log that does not conflict with the newest snapshot, whether it ends before or after
+// it.
 func TestRepairLogKeepsWhatFits(t *testing.T) {
 	log := raft.NewInmemStore()
 	snapshots := raft.NewInmemSnapshotStore()
@@ -309,7 +308,7 @@ func TestRepairLogKeepsWhatFits(t *testing.T) {
 	}
 }
 
-// gatedLog stores nothing while its gate is shut.
+// gatedLog is a log whose writes block until the test opens gate.
 type gatedLog struct {
 	*wal.Log
 	gate chan struct{}
@@ -320,7 +319,7 @@ func (l gatedLog) StoreLogs(entries []*raft.Log) error {
 	return l.Log.StoreLogs(entries)
 }
 
-// A snapshot is compared with the log as it will be when raft gets it.
+// The guard waits for pending log writes, so that it compares a snapshot with the log that raft will see.
 func TestGuardWaitsForTheLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newGuarded(t)
@@ -347,7 +346,7 @@ func TestGuardWaitsForTheLog(t *testing.T) {
 	})
 }
 
-// pausedReader gives some bytes and no more, until it is broken.
+// pausedReader returns rest bytes, and then blocks until broken is closed.
 type pausedReader struct {
 	rest   int
 	broken chan struct{}
@@ -363,8 +362,7 @@ func (r *pausedReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// A sender that is paused in the middle of a snapshot does not keep the follower
-// from its work.
+// A leader that stalls in the middle of sending a snapshot does not block the follower.
 func TestGuardAgainstPausedSender(t *testing.T) {
 	for name, index := range map[string]uint64{"new": 20, "known": 3} {
 		t.Run(name, func(t *testing.T) {
@@ -400,8 +398,8 @@ func TestGuardAgainstPausedSender(t *testing.T) {
 	}
 }
 
-// expectCommitted has the leader of term 3 commit the entries up to last, lets the guard's delayed
-// work go on, and checks that the entries are still there.
+// expectCommitted commits the entries up to last as the leader of term 3, resumes the guard's delayed work, and checks
+// that the entries are still in the log.
 func (f *guarded) expectCommitted(before, beforeTerm, last uint64, resume func()) {
 	f.t.Helper()
 	if !f.append(3, before, beforeTerm, last, last) {
@@ -415,11 +413,11 @@ func (f *guarded) expectCommitted(before, beforeTerm, last uint64, resume func()
 	}
 }
 
-// The goroutine that has released the response to a snapshot is delayed. The leader goes on.
+// The goroutine that responded to a snapshot is delayed while the leader appends more entries, which must survive.
 func TestDelayAfterAnInstallTruncatesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newGuarded(t)
-		response := make(chan raft.RPCResponse) // holds up whoever responds
+		response := make(chan raft.RPCResponse) // unbuffered, so the responding goroutine blocks
 		request := f.installRequest(20, 3, 2)
 		go f.guard.install(raft.RPC{Command: request, Reader: strings.NewReader("20"), RespChan: response}, request)
 		synctest.Wait()
@@ -476,20 +474,20 @@ func TestSnapshotIsNotInstalledWhileOneIsTaken(t *testing.T) {
 	})
 }
 
-// A node that knows a leader denies all votes, so it must forget one that is gone.
+// A node that knows a leader denies all votes, so it must forget a leader that has disappeared.
 func TestCandidateForgetsTheSenderOfASnapshot(t *testing.T) {
 	for name, size := range map[string]int{"installed": 2, "truncated": 3} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				f := newGuarded(t)
 				timeout := f.config().HeartbeatTimeout
-				f.guard.Vet = func(*raft.RPC) error { // it reads the beginning of the stream, which may stall
+				f.guard.Vet = func(*raft.RPC) error { // Vet reads the start of the snapshot stream, which may stall
 					for f.raft.State() != raft.Candidate {
 						time.Sleep(timeout)
 					}
 					return nil
 				}
-				f.install(20, 3, strings.NewReader("20"), size) // the sender gives up
+				f.install(20, 3, strings.NewReader("20"), size) // the leader sends nothing after this
 				time.Sleep(10 * timeout)
 				synctest.Wait()
 				if leader, _ := f.raft.LeaderWithID(); leader != "" || len(f.installed) != 1 {

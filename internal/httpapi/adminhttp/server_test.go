@@ -50,7 +50,8 @@ func withPort(t *testing.T, maxConnections int, test func(*port)) {
 	})
 }
 
-// ServeHTTP reads the body, enters ?class, waits if ?block is set, and writes ?size bytes.
+// ServeHTTP reads the body, and then follows the query parameters: it calls Enter with "class", blocks if "block" is
+// set, and writes "size" bytes.
 func (p *port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	class, _ := strconv.Atoi(r.FormValue("class"))
 	size, _ := strconv.Atoi(r.FormValue("size"))
@@ -76,7 +77,7 @@ func (p *port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// send opens a connection, sends text, and returns when the server can do no more.
+// send opens a connection, sends text, and returns once all server goroutines are blocked.
 func (p *port) send(text string) net.Conn {
 	client, server := net.Pipe()
 	p.t.Cleanup(func() { client.Close() })
@@ -263,7 +264,7 @@ func TestLargeBodyWaitsForMemory(t *testing.T) {
 		for range 2 {
 			p.send(post(size, size-1))
 		}
-		p.want(p.send(post(size, size)), http.StatusOK, "") // after a stalled client was disconnected
+		p.want(p.send(post(size, size)), http.StatusOK, "") // succeeds once the server disconnects a stalled client
 	})
 	withPort(t, 100, func(p *port) {
 		p.want(p.send(post(maxBody+1, maxBody+1)), http.StatusBadRequest, "too large")
@@ -320,7 +321,7 @@ func TestResponseWaitsForMemoryIfItsClassDoes(t *testing.T) {
 
 			p.send(large)
 			p.send(large)
-			p.want(p.send(large), http.StatusOK, "") // after a stalled client was disconnected
+			p.want(p.send(large), http.StatusOK, "") // succeeds once the server disconnects a stalled client
 		})
 	}
 }

@@ -2,7 +2,7 @@ package awsapi
 
 import "github.com/valyala/fasthttp"
 
-// AccessChecks reads a request, and returns functions that authenticate and authorize it anew.
+// AccessChecks parses a request, and returns functions that repeat its authentication and its authorization.
 func (s *Server) AccessChecks(ctx *fasthttp.RequestCtx) (verify, decide func() error, err error) {
 	r, route := s.requests.Get().(*Request), s.route(&ctx.Request.Header)
 	r.begin(ctx, route)

@@ -35,13 +35,13 @@ var (
 	userKey = sigv4.Credentials{ID: "AKIAUSER", Secret: "secret-of-the-user-key"}
 )
 
-// fixture is a server in front of a node in memory that enforces access. Its user u has no permissions.
+// fixture is a server backed by an in-memory node that enforces access control. Its user "u" has no permissions.
 type fixture struct {
 	t      testing.TB
 	node   *cluster.Node
 	server *awsapi.Server
 	log    *audit.Log
-	trail  bytes.Buffer // complete once log is closed
+	trail  bytes.Buffer // audit log output; complete once log is closed
 }
 
 func newFixture(t testing.TB, services ...*awsapi.Service) *fixture {
@@ -74,7 +74,7 @@ func (f *fixture) do(c raftfsm.Command) {
 	}
 }
 
-// request makes a POST with pairs of header names and values. It is unsigned if the key is zero.
+// request builds a POST request; headers are alternating names and values. The request is unsigned if key is zero.
 func (f *fixture) request(key sigv4.Credentials, service, path, body string, headers ...string) *fasthttp.RequestCtx {
 	f.t.Helper()
 	r, _ := http.NewRequest(http.MethodPost, "http://localhost"+path, strings.NewReader(body))
@@ -91,7 +91,7 @@ func (f *fixture) request(key sigv4.Credentials, service, path, body string, hea
 	r.Write(&sent)
 	var ctx fasthttp.RequestCtx
 	ctx.Init(new(fasthttp.Request), &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, nil)
-	ctx.Response.Header.SetNoDefaultContentType(true) // as the HTTP server does
+	ctx.Response.Header.SetNoDefaultContentType(true) // matches the real HTTP server's setting
 	if err := ctx.Request.Read(bufio.NewReader(&sent)); err != nil {
 		f.t.Fatal(err)
 	}
