@@ -78,7 +78,7 @@ func TestSetSettingRefuses(t *testing.T) {
 		{"purge-wait", "61m"},
 		{"purge-wait", "60"},
 		{"delete-wait", "1us"},
-		{"test-dedup-window", "2s"}, // not in test mode
+		{"test-dedup-window", "2s"}, // allowed only in test mode
 		{"test-minute", "1s"},
 		{"cluster-id", "other"},
 		{"test-mode", "true"},
@@ -138,8 +138,8 @@ func TestValidateSettings(t *testing.T) {
 	}
 }
 
-// Redrive policies name queues with the region, in the words of their owners, and
-// clients look for queues and topics in the account.
+// The region and account cannot change while queues or topics exist: redrive policies keep the ARNs that users wrote,
+// which include the region, and clients look up queues and topics by account.
 func TestPlaceIsFixedWhileThereAreQueues(t *testing.T) {
 	m := newTestMachine(t)
 	topic := sns.TopicKey{Account: testQueue("q").Account, Name: "topic"}
@@ -160,7 +160,7 @@ func TestPlaceIsFixedWhileThereAreQueues(t *testing.T) {
 	m.must(sns.CreateTopic{Topic: topic})
 	expect("region", regions[1], true)
 	expect("account", accounts[1], true)
-	expect("region", regions[0], false) // no change
+	expect("region", regions[0], false) // setting the current value is allowed
 	expect("account", accounts[0], false)
 	m.must(sqs.DeleteQueue{Queue: testQueue("q")})
 	expect("region", regions[1], false)
@@ -169,7 +169,7 @@ func TestPlaceIsFixedWhileThereAreQueues(t *testing.T) {
 	expect("account", accounts[1], false)
 }
 
-// TestSigningKeyRefused: an answer is in the digest, so its text is our own.
+// Responses are part of the replicated digest, so the error text must be Holdfast's own, not the key parser's.
 func TestSigningKeyRefused(t *testing.T) {
 	m := newTestMachine(t)
 	want := refuseSetting("sns-signing-key", "", badSigningKey)

@@ -13,7 +13,7 @@ import (
 
 const testGap = 1<<40 + 12345
 
-// continueAfterGap replaces the machine as a restore does.
+// continueAfterGap skips gap identifiers and reloads the machine from its snapshot, as restoring a backup does.
 func (m *testMachine) continueAfterGap(gap uint64) {
 	m.t.Helper()
 	m.SkipIdentifiers(gap)
@@ -33,7 +33,7 @@ func (m *testMachine) replayAll(topic string, subscription int) {
 	m.must(plan.Step)
 }
 
-// The same commands at the same cluster time give other identifiers after each gap.
+// The same commands at the same cluster time must produce different identifiers for each gap size.
 func TestSkippedIdentifiersAreNotReused(t *testing.T) {
 	const topic = "archived.fifo"
 	seen := map[string]uint64{}
@@ -95,7 +95,8 @@ func TestReplayContinuesAcrossSkippedIdentifiers(t *testing.T) {
 	}
 }
 
-// A cluster that state-version-limit holds back keeps its version, and its snapshot keeps the gap.
+// A cluster held at an older version by state-version-limit keeps that version, and its snapshot preserves the gap in
+// the identifiers.
 func TestSkipIdentifiersInEveryStateVersion(t *testing.T) {
 	for version := uint32(RollingVersion); version <= StateVersion; version++ {
 		old := replay(t, fmt.Sprintf("testdata/logs/v%d.log", version))

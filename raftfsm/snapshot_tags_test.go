@@ -22,7 +22,7 @@ func sectionsOf(m *Machine) (sections [][]byte) {
 	return sections
 }
 
-// taggedSnapshot frames sections as a snapshot that ends before its bodies.
+// taggedSnapshot builds a snapshot in the tagged layout from the given sections, without any message bodies.
 func taggedSnapshot(sections ...[]byte) []byte {
 	snapshot, full := append([]byte(snapshotMagic), byte(tagged)), xxhash.New()
 	for _, data := range sections {
@@ -42,7 +42,7 @@ func tagSection(tags ...string) []byte {
 func TestSectionOfAnUnknownServiceIsRejected(t *testing.T) {
 	m := timerMachine(t, StateVersion)
 	m.must(OpenSession{Session: 7})
-	m.setTimer(Origin{Session: 7, Number: 1}, setTimer{Name: "q"}) // its result is in the machine section
+	m.setTimer(Origin{Session: 7, Number: 1}, setTimer{Name: "q"}) // the result is stored in the snapshot's machine section
 	err := restore(New(newMemoryBodies(), nil), snapshotOf(t, m.Machine))
 	if !errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), `no service "timers"`) {
 		t.Errorf("got %v, want %v that names the service", err, ErrFormat)
@@ -90,7 +90,7 @@ func TestRepeatedTagIsRejected(t *testing.T) {
 	}
 }
 
-// Development builds wrote state version 5 positionally.
+// Development builds wrote state version 5 in the positional (untagged) layout, so it must stay readable.
 func TestPositionalSnapshotOfVersion5IsRead(t *testing.T) {
 	m, sink := replay(t, "testdata/logs/v5.log"), &memorySink{room: 1 << 30}
 	s := m.freeze()

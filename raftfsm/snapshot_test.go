@@ -21,7 +21,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// memorySink is a raft.SnapshotSink in memory that can take so many bytes.
+// memorySink is an in-memory raft.SnapshotSink that accepts at most room bytes.
 type memorySink struct {
 	bytes.Buffer
 	room int
@@ -58,7 +58,7 @@ func restore(m *Machine, snapshot []byte) error {
 	return m.Restore(io.NopCloser(bytes.NewReader(snapshot)))
 }
 
-// randomLog applies n random entries to m, which logs them.
+// randomLog applies n random entries to m, which records them in m.log.
 func randomLog(m *testMachine, seed uint64, n int) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	receipts := map[sqs.QueueKey][]sqs.Receipt{}
@@ -145,7 +145,7 @@ func randomCommand(r *rand.Rand, receipts map[sqs.QueueKey][]sqs.Receipt) Comman
 	return send
 }
 
-// randomTask is mostly a start, with or without destination and rate.
+// randomTask returns a random move task command, usually a start with an optional destination and rate.
 func randomTask(r *rand.Rand, q sqs.QueueKey) Command {
 	task := sqs.TaskID{1, byte(r.IntN(8))}
 	switch r.IntN(6) {
@@ -163,7 +163,7 @@ func randomTask(r *rand.Rand, q sqs.QueueKey) Command {
 	return c
 }
 
-// told is all that a proposer gets to know of an entry.
+// told serializes everything that an applied entry returns to its proposer, including message bodies.
 func told(t testing.TB, applied any) string {
 	t.Helper()
 	f := fields.Walk{}
@@ -180,8 +180,7 @@ func told(t testing.TB, applied any) string {
 	return string(f.Data)
 }
 
-// TestTwoMachinesOneLog: replicas that apply the same log in batches of other
-// sizes have the same digests and the same state.
+// Replicas that apply the same log with different batch sizes must have the same digests and state.
 func TestTwoMachinesOneLog(t *testing.T) {
 	one := newTestMachine(t)
 	randomLog(one, 1, 300)
@@ -199,9 +198,8 @@ func TestTwoMachinesOneLog(t *testing.T) {
 	}
 }
 
-// TestRestoreAtEveryIndex: a replica that was restored from a snapshot at any
-// index answers every later entry as the one that wrote the snapshot does, and
-// ends in the same state.
+// A replica restored from a snapshot at any index must return the same response to every later entry as the replica
+// that wrote the snapshot, and end in the same state.
 func TestRestoreAtEveryIndex(t *testing.T) {
 	for seed := range uint64(3) {
 		source := newTestMachine(t)
@@ -234,8 +232,7 @@ func TestRestoreAtEveryIndex(t *testing.T) {
 	}
 }
 
-// TestRestoreSwapsEverything: what the machine held before is gone, and its
-// quick answers are those of the new state.
+// Restore must discard all previous state, including the values that the machine caches for fast reads.
 func TestRestoreSwapsEverything(t *testing.T) {
 	source := newTestMachine(t)
 	randomLog(source, 5, 20)
@@ -264,7 +261,7 @@ func TestRestoreSwapsEverything(t *testing.T) {
 	})
 }
 
-// TestSnapshotIsOfItsMoment: entries applied before Persist are not in it.
+// A snapshot must not include entries applied between the freeze and Persist.
 func TestSnapshotIsOfItsMoment(t *testing.T) {
 	m := newTestMachine(t)
 	randomLog(m, 9, 60)
@@ -291,8 +288,7 @@ func TestPersistToAFullSink(t *testing.T) {
 	}
 }
 
-// TestRestoreRefusesDamage flips every byte of a snapshot and cuts it
-// everywhere. The machine must stay as it was.
+// Restore must reject a snapshot with any byte corrupted or truncated at any point, and leave the machine unchanged.
 func TestRestoreRefusesDamage(t *testing.T) {
 	source := newTestMachine(t)
 	randomLog(source, 3, 12)
@@ -311,7 +307,7 @@ func TestRestoreRefusesDamage(t *testing.T) {
 		damaged[i] ^= 0x10
 		check(fmt.Sprint("byte ", i, " changed"), damaged)
 	}
-	bodies := bytes.Index(snapshot, []byte("content ")) - 16 // of the first body's record
+	bodies := bytes.Index(snapshot, []byte("content ")) - 16 // offset of the first body's record
 	for n := range bodies {
 		check(fmt.Sprint(n, " bytes"), snapshot[:n])
 	}
@@ -326,8 +322,7 @@ func TestRestoreRefusesDamage(t *testing.T) {
 	}
 }
 
-// TestRestoreRefusesSettings: a program must not obey a state whose rules it
-// does not know, nor one without what it relies on.
+// Restore must reject a state whose version this binary does not know, or that lacks required settings.
 func TestRestoreRefusesSettings(t *testing.T) {
 	changes := map[string]func(*Settings){
 		"newer version": func(s *Settings) { s.Version = StateVersion + 1 },
@@ -343,8 +338,8 @@ func TestRestoreRefusesSettings(t *testing.T) {
 	}
 }
 
-// TestRestoreOfAnotherVersion: a state that a newer program wrote is told from a
-// damaged one, whichever part of it is new.
+// Restore must distinguish a snapshot written by a newer release from a corrupt one, whichever part has the unknown
+// version.
 func TestRestoreOfAnotherVersion(t *testing.T) {
 	m := newTestMachine(t)
 	spoil := func(section, at int) []byte {
@@ -358,7 +353,7 @@ func TestRestoreOfAnotherVersion(t *testing.T) {
 	settings := bytes.Index(machine, append([]byte{StateVersion, 3}, "c-1"...))
 	last := fields.Walk{}
 	settingsFields(&last, *m.state.settings)
-	version := settings + len(last.Data) - 2 // before its limit
+	version := settings + len(last.Data) - 2 // offset of the state version, which precedes the version limit
 	newer := spoil(-1, 0)
 	newer[len(snapshotMagic)] = 99
 	for name, snapshot := range map[string][]byte{
@@ -371,8 +366,7 @@ func TestRestoreOfAnotherVersion(t *testing.T) {
 	}
 }
 
-// TestSnapshotDropsDeadBodies: after a snapshot nothing is kept of messages
-// that were deleted before it.
+// Taking a snapshot must free the bodies of messages that were deleted before it.
 func TestSnapshotDropsDeadBodies(t *testing.T) {
 	m, q := newTestMachine(t), testQueue("q")
 	m.must(sqs.CreateQueue{Queue: q})
@@ -385,7 +379,7 @@ func TestSnapshotDropsDeadBodies(t *testing.T) {
 	}
 }
 
-// TestHugeSection: a claimed size costs no memory.
+// A huge size in a section header must not make Restore allocate that much memory.
 func TestHugeSection(t *testing.T) {
 	for size, want := range map[uint64]error{maxSection: io.ErrUnexpectedEOF, maxSection + 1: errSection, 1<<64 - 1: errSection} {
 		snapshot := binary.BigEndian.AppendUint64(append([]byte(snapshotMagic), byte(tagged)), size)
@@ -395,8 +389,7 @@ func TestHugeSection(t *testing.T) {
 	}
 }
 
-// repair makes the checksums of a snapshot right, so that a fuzzer gets past
-// them.
+// repair recomputes a snapshot's checksums, so that fuzzed input passes the checksum verification.
 func repair(snapshot []byte) []byte {
 	b := bytes.Clone(snapshot)
 	full := xxhash.New()
@@ -440,7 +433,7 @@ func FuzzRestore(f *testing.F) {
 	})
 }
 
-// exercise uses a restored state: whatever was in it, it works or refuses.
+// exercise snapshots a restored machine and applies commands to it. They may fail, but must not panic.
 func exercise(t *testing.T, m *Machine) {
 	t.Helper()
 	if err := m.freeze().Persist(&memorySink{room: 1 << 30}); err != nil && len(m.bodies.(*memoryBodies).bodies) > 0 {
@@ -512,10 +505,9 @@ func FuzzDecodeCommand(f *testing.F) {
 	})
 }
 
-// apartReader is a reader of a store that keeps bodies apart from the state, in
-// raft's wrapper.
+// apartReader mimics raft's wrapper around the reader of a snapshot store that keeps bodies separate from the state.
 type apartReader struct {
-	io.ReadCloser // what another node gets
+	io.ReadCloser // the stream that would be sent to another node
 	state         io.ReadCloser
 }
 
@@ -542,7 +534,7 @@ func TestRestoreFromTheNodesOwnSnapshot(t *testing.T) {
 	}
 }
 
-// A follower reads this of each snapshot that it is sent.
+// A follower calls SnapshotHistory on every snapshot that it receives.
 func TestSnapshotHistoryOfEveryVersion(t *testing.T) {
 	for version := 1; version <= StateVersion; version++ {
 		m := replay(t, fmt.Sprintf("testdata/logs/v%d.log", version))

@@ -55,7 +55,7 @@ func (m *testMachine) tryPublish(topic string, ids ...string) error {
 	return m.Apply(m.publishEntryOf(topic, ids...)).(*Applied).Outcomes[0].Err
 }
 
-// wantPublish expects success if the reason is empty.
+// wantPublish publishes and expects OverLimit with the reason want, or success if want is empty.
 func (m *testMachine) wantPublish(want sns.Reason, topic string, ids ...string) {
 	m.t.Helper()
 	err := m.tryPublish(topic, ids...)
@@ -72,7 +72,7 @@ func (m *testMachine) wantOverQuota(want sqs.Reason, c Command) {
 	}
 }
 
-// storageQuotaLog leaves a topic with a full queue.
+// storageQuotaLog applies commands that leave a topic whose subscribed queue is at its storage quota.
 func storageQuotaLog(m *testMachine) {
 	m.must(sns.CreateTopic{Topic: testTopic("limited")})
 	m.subscribe(1, "limited", "abandoned")
@@ -132,7 +132,7 @@ func TestStorageQuotasAcceptRepeatsOfStoredMessages(t *testing.T) {
 	m.wantOverQuota(sqs.ReasonAccountFull, send("a", "b"))
 	m.wantPublish(sns.ReasonAccountFull, "t.fifo", "a", "b")
 
-	m.limitStorage(ownAccount, 0, 0) // what was rejected must not count as a duplicate now
+	m.limitStorage(ownAccount, 0, 0) // rejected messages must not count as duplicates once the quota is lifted
 	m.must(testAttempt(2, true))
 	m.must(send("b"))
 	m.subscribe(1, "t.fifo", "copies.fifo")
@@ -247,7 +247,7 @@ func TestStorageQuotasNeedVersion5(t *testing.T) {
 	wantRecountedUsage(t, m)
 }
 
-// wantRecountedUsage compares the accounted usage with a count that does not use it.
+// wantRecountedUsage compares the tracked storage usage with an independent recount, and returns the total.
 func wantRecountedUsage(t *testing.T, m *Machine) (total int) {
 	t.Helper()
 	s, want := m.state, map[string]int{ownAccount: 0, queueOwner: 0}

@@ -15,7 +15,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// ruleOwner owns every bus. A target's source is its name, and selects its entry in inputs.
+// ruleOwner is a fake service that owns every bus. It looks up a target's transformed body in inputs by SourceARN,
+// which these tests set to the target's name.
 type ruleOwner struct {
 	*timers
 	inputs  map[string]string
@@ -39,7 +40,7 @@ func (o *ruleOwner) DeliveryFinished(_ fsm.Entry, _ target.Ref, result target.Re
 
 var ownedBus = testTopic(target.TopicName(target.Events, "default"))
 
-// ownedMachine has a ruleOwner, which outlives snapshots, and a queue "q".
+// ownedMachine returns a machine with a queue "q", and its ruleOwner, which is reused across snapshot restores.
 func ownedMachine(t *testing.T) (*testMachine, *ruleOwner) {
 	t.Helper()
 	owner, service := &ruleOwner{timers: new(timers), inputs: map[string]string{}}, timerService()
@@ -175,7 +176,7 @@ func TestDeletingAnAccountRemovesItsInternalTopics(t *testing.T) {
 	}
 }
 
-// Anyone can send some SNS requests, so those for a missing topic must not reach the log.
+// Some SNS requests need no authentication, so requests for a missing topic must not reach the Raft log.
 func TestOnlyTargetCommandsWithTheNameOfABusNeedTheLog(t *testing.T) {
 	m, _ := ownedMachine(t)
 	m.addTarget("t", target.Spec{ARN: testQueueARN("q")})

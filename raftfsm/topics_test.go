@@ -27,7 +27,7 @@ func testTopic(name string) sns.TopicKey { return sns.TopicKey{Account: "0000000
 
 func testQueueARN(name string) string { return "arn:aws:sqs:us-east-1:000000000000:" + name }
 
-// testSigningKey is made once: it takes a while.
+// testSigningKey is generated only once, because key generation is slow.
 var testSigningKey = sync.OnceValue(func() SigningKey {
 	key, err := NewSigningKey(testStart, []string{"sns.example.com"})
 	if err != nil {
@@ -41,7 +41,7 @@ func subscriptionID(n int) (id sns.SubscriptionID) {
 	return id
 }
 
-// publish publishes one message to a topic; its id is made from the log's length.
+// publish publishes one message to a topic, with a message ID derived from the log index.
 func (m *testMachine) publish(message sns.Message) sns.PublishResult {
 	m.t.Helper()
 	key := testTopic(message.TopicARN[strings.LastIndex(message.TopicARN, ":")+1:])
@@ -68,7 +68,7 @@ func (m *testMachine) publish(message sns.Message) sns.PublishResult {
 
 func topicARN(name string) string { return sns.TopicARN("us-east-1", testTopic(name)) }
 
-// subscribe subscribes a queue, which it makes, with attributes.
+// subscribe creates a queue and subscribes it to the topic with the given subscription attributes.
 func (m *testMachine) subscribe(n int, topic, queue string, attributes ...sns.Attribute) {
 	m.t.Helper()
 	create := sqs.CreateQueue{Queue: testQueue(queue)}
@@ -82,7 +82,7 @@ func (m *testMachine) subscribe(n int, topic, queue string, attributes ...sns.At
 	})
 }
 
-// contents receives what is in a queue and returns the contents.
+// contents receives all visible messages of a queue and returns their contents.
 func (m *testMachine) contents(queue string) (contents []sqs.Content) {
 	m.t.Helper()
 	for {
@@ -161,13 +161,13 @@ func uuidText(id [16]byte) string {
 	return fmt.Sprintf("%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:])
 }
 
-// TestSignatures verifies messages as a consumer does, before and after keys and
-// hosts change, and that what was published before does not change.
+// TestSignatures verifies signatures as a consumer does, before and after signing keys and hosts change. Messages
+// published before the change must stay identical.
 func TestSignatures(t *testing.T) {
 	for _, version := range []string{"1", "2"} {
 		m := newTestMachine(t)
 		m.must(AddSigningKey{Key: testSigningKey(), First: true})
-		m.must(AddSigningKey{Key: SigningKey{}, First: true}) // somebody was faster
+		m.must(AddSigningKey{Key: SigningKey{}, First: true}) // ignored, because a first key already exists
 		m.must(SetSetting{Name: "sns-cert-url", Value: "https://sns.example.com"})
 		m.now += 10
 		m.must(sns.CreateTopic{Topic: testTopic("t"), Attributes: []sns.Attribute{{Name: sns.SignatureVersion, Value: version}}})
@@ -257,8 +257,8 @@ func verify(t *testing.T, m *testMachine, notification []byte, version string) {
 	}
 }
 
-// TestDeadLetters: what a queue does not take goes to the dead-letter queue of the
-// subscription, and nowhere else; what cannot be raw goes there in its envelope.
+// A message that the subscribed queue rejects goes only to the subscription's dead-letter queue. A message that is
+// invalid for raw delivery is dead-lettered in its envelope.
 func TestDeadLetters(t *testing.T) {
 	redrive := sns.Attribute{Name: sns.RedrivePolicy, Value: `{"deadLetterTargetArn":"` + testQueueARN("dead") + `"}`}
 	attributes := slices.Repeat([]sns.MessageAttribute{{Name: "a", DataType: "String", Value: []byte("v")}}, 11)
@@ -272,7 +272,7 @@ func TestDeadLetters(t *testing.T) {
 		raw     string
 		spoil   Command
 		message sns.Message
-		want    string // in the dead-letter queue
+		want    string // expected body in the dead-letter queue
 		outcome sns.Outcome
 	}{
 		{name: "queue deleted", raw: "false", spoil: sqs.DeleteQueue{Queue: testQueue("q")}, want: "Notification", outcome: sns.QueueGone},
@@ -320,8 +320,7 @@ func TestDeadLetters(t *testing.T) {
 	}
 }
 
-// TestFIFOTopic: ids go to FIFO queues and not to standard ones, and duplicates
-// nowhere.
+// A FIFO topic passes group and deduplication IDs to FIFO queues but not to standard queues, and drops duplicates.
 func TestFIFOTopic(t *testing.T) {
 	m := newTestMachine(t)
 	m.must(AddSigningKey{Key: testSigningKey(), First: true})
@@ -346,8 +345,8 @@ func TestFIFOTopic(t *testing.T) {
 	}
 }
 
-// TestLargeFanOut: each of many subscriptions gets exactly one copy, however often
-// the state is restored meanwhile, and no entry does too much.
+// In a large fan-out, each subscription must get exactly one copy, even across restores, and the work per log entry
+// must stay bounded.
 func TestLargeFanOut(t *testing.T) {
 	const receivers = 2500
 	m := newTestMachine(t)
@@ -377,7 +376,7 @@ func TestLargeFanOut(t *testing.T) {
 		want := 2
 		switch i {
 		case receivers - 1:
-			want = 0 // it left before its turn
+			want = 0 // unsubscribed before the fan-out reached it
 		default:
 			if len(got) == 2 && got[0].MessageID == got[1].MessageID {
 				t.Fatalf("queue %d: two messages of one id", i)
@@ -392,8 +391,7 @@ func TestLargeFanOut(t *testing.T) {
 	}
 }
 
-// restoreSelf makes a snapshot and goes on with a machine that was restored from
-// it.
+// restoreSelf takes a snapshot and replaces the machine with one restored from that snapshot.
 func (m *testMachine) restoreSelf() {
 	m.t.Helper()
 	snapshot := snapshotOf(m.t, m.Machine)
@@ -407,8 +405,8 @@ func (m *testMachine) restoreSelf() {
 	}
 }
 
-// TestTopicPanic: a command that panics damages its topic alone, and a queue that
-// panics while it takes a copy damages the queue alone.
+// A panic in a topic command marks only that topic as damaged. A panic while a queue accepts a copy marks only that
+// queue as damaged.
 func TestTopicPanic(t *testing.T) {
 	m := newTestMachine(t)
 	m.letPanic = false
@@ -436,8 +434,7 @@ func TestTopicPanic(t *testing.T) {
 	m.must(sns.CreateTopic{Topic: testTopic("bad")})
 }
 
-// TestConfirmationPanic: a ConfirmSubscription that panics damages the topic that its
-// token is of, not one that the request happens to name.
+// A panic in ConfirmSubscription must damage the topic that owns the token, not the topic named in the request.
 func TestConfirmationPanic(t *testing.T) {
 	m := newTestMachine(t)
 	m.letPanic = false
@@ -449,7 +446,7 @@ func TestConfirmationPanic(t *testing.T) {
 		Principal: "arn:aws:iam::000000000000:root", Owner: "000000000000",
 	})
 	m.planted = func(Command) { panic("planted") }
-	for _, token := range []sns.Token{{2}, hash} { // nobody has the first one
+	for _, token := range []sns.Token{{2}, hash} { // the first token matches no subscription
 		m.do(sns.ConfirmSubscription{Topic: testTopic("named"), Token: token})
 	}
 	if report, _ := m.LastPanic(); report.Queue.Name != "bad" {
@@ -460,7 +457,7 @@ func TestConfirmationPanic(t *testing.T) {
 	}
 }
 
-// TestUnion tries the sets of small numbers against a loop.
+// TestUnion checks union for every pair of subsets of 0..6, represented as bit masks.
 func TestUnion(t *testing.T) {
 	for a := range 1 << 7 {
 		for b := range 1 << 7 {

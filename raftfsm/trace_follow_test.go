@@ -10,9 +10,9 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// copiesLog publishes to two queues. Both copies become dead letters of one queue, behind a
-// message without a source, and the first is redriven and received. It calls published after the
-// publish, and returns its id and the redriven copy.
+// copiesLog publishes one message to two queues. Both copies move to one dead-letter queue, behind a message sent there
+// directly, and the first copy is redriven and received. copiesLog calls published right after the publish, and returns
+// the publish's message ID and the redriven copy.
 func copiesLog(m *testMachine, published func()) (sqs.MessageID, sqs.Received) {
 	dead, queues := testQueue("failed"), []string{"left", "right"}
 	policy := sqs.Attribute{Name: sqs.RedrivePolicyAttribute, Value: "{}", Redrive: &sqs.RedrivePolicy{Target: dead, MaxReceiveCount: 1}}
@@ -35,7 +35,7 @@ func copiesLog(m *testMachine, published func()) (sqs.MessageID, sqs.Received) {
 	return sqs.MessageID(id), m.receive(testQueue("left")).Result.(sqs.ReceiveMessageResult).Messages[0]
 }
 
-// wantTrace compares what happened where, and where the message is now.
+// wantTrace traces a message and compares its steps and current queue with want.
 func wantTrace(t *testing.T, id sqs.MessageID, sources TraceSources, want string) Trace {
 	t.Helper()
 	trace, err := TraceMessage(t.Context(), id, sources)
@@ -81,7 +81,7 @@ func TestTraceOfCopies(t *testing.T) {
 		})
 	}
 
-	// The redrive has begun the retention of its copy anew.
+	// The redrive restarted the retention period of the redriven copy.
 	m.now = testStart.Add(96 * time.Hour)
 	m.must(Tick{})
 	wantTrace(t, publish, sourcesOf(t, m, index+1, early), strings.Replace(all, "copy failed", "expired failed", 1))

@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// sendAs sends one message whose content has an id.
+// sendAs sends one message with the given message ID.
 func (m *testMachine) sendAs(q sqs.QueueKey, id byte) {
 	m.t.Helper()
 	c := testSend(q, 1)
@@ -30,7 +30,7 @@ func (m *testMachine) sendAs(q sqs.QueueKey, id byte) {
 	m.Apply(l)
 }
 
-// showStep is a step without its content.
+// showStep formats a trace step, omitting the message content.
 func showStep(s Step) string {
 	text := fmt.Sprintf("%d %s %s/%d", s.Index, s.Kind, s.Queue.Name, s.Sequence)
 	if s.ReceiveCount > 0 {
@@ -53,9 +53,9 @@ func showSteps(steps []Step) string {
 	return b.String()
 }
 
-// storyMachine has lived through all kinds of steps: message 1 was received,
-// released, moved to the dead-letter queue and deleted there; message 2 waits,
-// message 3 was purged. Snapshots are taken after entries.
+// storyMachine returns a machine whose log has every kind of trace step: message 1 is received, released, dead-lettered
+// and deleted; message 2 is still queued; message 3 is purged. For each log index that is a key of snapshots, it stores
+// a snapshot taken after that entry.
 func storyMachine(t *testing.T, steps func(Step), snapshots map[uint64][]byte) *testMachine {
 	t.Helper()
 	m := newTestMachine(t)
@@ -84,7 +84,7 @@ func storyMachine(t *testing.T, steps func(Step), snapshots map[uint64][]byte) *
 	pause()
 	m.must(sqs.ChangeMessageVisibilityBatch{Queue: q, Entries: []sqs.VisibilityEntry{{Receipt: first}}})
 	pause()
-	m.receive(q) // entry 8 moves it
+	m.receive(q) // entry 8 dead-letters the message
 	pause()
 	second := m.receive(dead).Result.(sqs.ReceiveMessageResult).Messages[0].Receipt // entry 9
 	pause()
@@ -131,7 +131,7 @@ func TestWatch(t *testing.T) {
 	}
 }
 
-// sourcesOf are those of a log from an entry on, with a snapshot behind it.
+// sourcesOf returns TraceSources for m's log from index first on, with an optional snapshot to replay from.
 func sourcesOf(t *testing.T, m *testMachine, first uint64, snapshot []byte) TraceSources {
 	t.Helper()
 	return TraceSources{
@@ -153,7 +153,7 @@ func sourcesOf(t *testing.T, m *testMachine, first uint64, snapshot []byte) Trac
 				if err := visit(&scratch); err != nil {
 					return err
 				}
-				clear(scratch.Data) // an entry is valid during the call only
+				clear(scratch.Data) // an entry is valid only during the callback
 			}
 			return nil
 		},
@@ -165,10 +165,10 @@ func TestTraceMessage(t *testing.T) {
 	for _, test := range []struct {
 		name     string
 		id       byte
-		first    uint64 // entry of the log
-		snapshot uint64 // 0: none
+		first    uint64 // index of the first available log entry
+		snapshot uint64 // index of the snapshot; 0 for none
 		want     string
-		now      string // where the message is
+		now      string // expected current location of the message
 	}{
 		{name: "whole log", id: 1, first: 1, want: "4 sent q/1\n5 received q/1 count=1 until=33.031s\n6 changed q/1 until=1m4.061s\n" +
 			"7 changed q/1\n8 moved q/1 to=dead/1\n9 received dead/1 count=2 until=37.031s\n10 deleted dead/1\n10 deleted dead/1\n"},
@@ -204,7 +204,7 @@ func TestTraceMessage(t *testing.T) {
 	}
 }
 
-// A message that was sent before all of the log is followed through it.
+// A message sent before the oldest available log entry can still be traced through the remaining log.
 func TestTraceOfOldMessage(t *testing.T) {
 	snapshots := map[uint64][]byte{13: nil}
 	m := storyMachine(t, nil, snapshots)
@@ -231,8 +231,7 @@ func TestTraceEndsEarly(t *testing.T) {
 	}
 }
 
-// A message that a move task has made of another is traced by either id: whether it
-// is still there or gone, and from the send of its content on.
+// A redriven message can be traced by its original or its new ID, back to the original send, even after it is deleted.
 func TestTraceOfRedrivenMessage(t *testing.T) {
 	for _, deleted := range []bool{false, true} {
 		m := newTestMachine(t)
@@ -245,9 +244,9 @@ func TestTraceOfRedrivenMessage(t *testing.T) {
 		m.sendAs(q, 1) // entry 4
 		m.receive(q)
 		m.now = m.now.Add(time.Minute)
-		m.receive(q) // entry 6 moves it
+		m.receive(q) // entry 6 dead-letters the message
 		m.must(sqs.StartMessageMoveTask{Source: dead, Task: sqs.TaskID{1}})
-		m.must(Tick{}) // entry 8 moves it back
+		m.must(Tick{}) // entry 8 redrives the message
 		back := m.receive(q).Result.(sqs.ReceiveMessageResult).Messages[0]
 		want := "4 sent q/1\n5 received q/1 count=1 until=30.031s\n6 moved q/1 to=dead/1\n8 moved dead/1 to=q/2\n9 received q/2 count=1 until=1m30.031s\n"
 		if deleted {

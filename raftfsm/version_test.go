@@ -5,14 +5,14 @@ import (
 	"testing"
 )
 
-// ofVersion1 is a machine that has applied the log of version 1.
+// ofVersion1 returns a machine that has replayed the recorded log of state version 1.
 func ofVersion1(t *testing.T) *testMachine {
 	m := replay(t, "testdata/logs/v1.log")
 	return &testMachine{Machine: m, t: t, index: m.AppliedIndex(), now: m.state.now}
 }
 
-// Replicas come to version 2 with other digests and kept refusals, by which program applied
-// which part of the log. From SetVersion on they agree.
+// In state version 1, replicas can differ in their digests and stored error responses, depending on which release
+// applied each part of the log. They must agree once SetVersion activates version 2.
 func TestVersion2BeginsAfresh(t *testing.T) {
 	one, other := ofVersion1(t), ofVersion1(t)
 	if err := restore(other.Machine, snapshotOf(t, other.Machine)); err != nil {
@@ -48,7 +48,7 @@ func TestVersionLimit(t *testing.T) {
 		command Command
 		want    SettingReason
 	}{
-		{limit("1"), settingUnknown}, // as version 1 has answered
+		{limit("1"), settingUnknown}, // state version 1 does not know this setting
 		{SetVersion{2}, ""},
 		{limit("1"), badVersionLimit},
 		{limit("two"), badVersionLimit},

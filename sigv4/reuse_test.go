@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// A Signature caches the time and the header lists of earlier requests. They must not affect a later one.
+// A Signature caches the time and header lists of earlier requests. The cache must not affect later requests.
 func FuzzReusedSignature(f *testing.F) {
 	for number, v := range vectors {
 		f.Add(vectors[number%len(vectors)+1].text, v.text)

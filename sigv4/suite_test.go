@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// suiteContext is the context.json of a case.
+// suiteContext is the context.json file of a case in the AWS signing test suite.
 type suiteContext struct {
 	Credentials struct {
 		Secret string `json:"secret_access_key"`
@@ -21,12 +21,12 @@ type suiteContext struct {
 	TokenAddedLater bool `json:"omit_session_token"`
 }
 
-// HOLDFAST_SIGV4_SUITE names the folder aws-signing-test-suite/v4 of awslabs/aws-c-auth, which
-// AWS's crate aws-sigv4 has as well.
+// HOLDFAST_SIGV4_SUITE is the path of the directory aws-signing-test-suite/v4 from awslabs/aws-c-auth. AWS's Rust crate
+// aws-sigv4 also contains it.
 func TestCase12PublicSuite(t *testing.T) {
 	suite := os.Getenv("HOLDFAST_SIGV4_SUITE")
 	if suite == "" {
-		testenv.LeaveTo(t, "test-clients") // which downloads the suite
+		testenv.LeaveTo(t, "test-clients") // that target downloads the suite
 	}
 	contexts, _ := filepath.Glob(filepath.Join(suite, "*", "context.json"))
 	if len(contexts) < 38 {
@@ -41,7 +41,7 @@ func TestCase12PublicSuite(t *testing.T) {
 			directory := filepath.Dir(file)
 			t.Run(filepath.Base(directory)+"/"+form, func(t *testing.T) {
 				text := readFile(t, filepath.Join(directory, form+"-signed-request.txt"))
-				if c.TokenAddedLater { // which no client of SQS or SNS does to a URL
+				if c.TokenAddedLater { // SQS and SNS clients never add a token to an already signed URL
 					text = regexp.MustCompile(`&X-Amz-Security-Token=[^& ]*`).ReplaceAll(text, nil)
 				}
 				want := Expected{c.Region, c.Service, c.Timestamp}

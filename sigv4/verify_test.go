@@ -15,7 +15,7 @@ const exampleSecret = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"
 
 var newYear = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// readRequest reads a request as the public suite writes it, which is more than an HTTP server takes.
+// readRequest parses a request in the format of the AWS test suite, which is laxer than an HTTP server accepts.
 func readRequest(text string) *Request {
 	head, body, _ := strings.Cut(text, "\n\n")
 	lines := strings.Split(strings.ReplaceAll(head, "\n ", " "), "\n")
@@ -65,7 +65,7 @@ const (
 	form       = "\nContent-Type:application/x-www-form-urlencoded; charset=utf-8"
 )
 
-// vectors were signed by botocore. They are numbered as the conformance cases.
+// vectors are requests signed by botocore, keyed by conformance case number.
 var vectors = map[int]vector{
 	1: inHeader("sqs", listQueues+"x-amzn-query-mode:true", "{}", "content-type;host;x-amz-date;x-amz-target;x-amzn-query-mode",
 		"552569876fdbdde3d55eb0ef9399e1e05dcc789e05de105c9779cbf55679a5fb"),
@@ -192,7 +192,7 @@ func TestTime(t *testing.T) {
 	check(t, vectors[10].verify(61*time.Second), Mismatch, "Signature expired")
 }
 
-// One Key and one Signature serve more scopes, times and lists of headers than they remember.
+// TestSigningKeys reuses one Key and one Signature for more scopes, times and header lists than their caches hold.
 func TestSigningKeys(t *testing.T) {
 	key := NewKey(exampleSecret)
 	const want = "b32f6587a2d446c47a963397d87c5b56f10c9d509275021c1ad6f5ea68e10007"
@@ -211,7 +211,7 @@ func TestSigningKeys(t *testing.T) {
 	}
 }
 
-// Whatever is accepted asks for the same as one of the requests that were signed.
+// Every request that verifies must be equivalent to one of the signed test vectors.
 func FuzzVerify(f *testing.F) {
 	meaning := func(r *Request) string {
 		return fmt.Sprintf("%q", []any{

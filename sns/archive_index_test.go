@@ -7,7 +7,7 @@ import (
 	"unsafe"
 )
 
-// The index behaves as a plain list does, and a frozen one stays as it was.
+// The archive index must behave like a plain slice, and later changes must not affect a frozen copy.
 func TestArchiveIndex(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	x, last := archiveIndex{first: 7}, archived{sequence: 6}

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// step plays the leader: it reads some messages for each replay, and applies the step.
+// step acts as the leader: for each active replay, it reads some archived messages and applies a ReplayStep.
 func (s *script) step(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	n := sns.MaxReplayStep

@@ -12,7 +12,7 @@ import (
 
 const day = 24 * time.Hour
 
-// archiveRig is a State with one topic that archives for a day.
+// archiveRig is a test fixture: a State with one topic whose archive retains messages for a day.
 type archiveRig struct {
 	t         *testing.T
 	state     *sns.State
@@ -35,7 +35,7 @@ func archivePolicy(days int) sns.Attribute {
 	return sns.Attribute{Name: sns.ArchivePolicy, Value: fmt.Sprintf(`{"MessageRetentionPeriod":%d}`, days)}
 }
 
-// replayPolicy has no EndingPoint if to is 0.
+// replayPolicy returns a ReplayPolicy attribute for the given time range, without an EndingPoint if to is 0.
 func replayPolicy(from, to sns.Time) sns.Attribute {
 	point := func(t sns.Time) string { return time.UnixMilli(int64(t)).UTC().Format(time.RFC3339Nano) }
 	text := `{"PointType":"Timestamp","StartingPoint":"` + point(from)
@@ -64,7 +64,7 @@ func (g *archiveRig) create(name string) {
 	g.do(sns.CreateTopic{Topic: g.topic, Attributes: []sns.Attribute{archivePolicy(1), {Name: sns.FifoTopic, Value: "true"}}})
 }
 
-// subscriber subscribes the queue qN.fifo.
+// subscriber returns a command that subscribes the queue q<n>.fifo.
 func (g *archiveRig) subscriber(n int, attributes ...sns.Attribute) sns.Subscribe {
 	return sns.Subscribe{
 		Topic: g.topic, Subscription: sns.SubscriptionID{byte(n)}, Protocol: sns.SQS, Owner: account,
@@ -76,7 +76,7 @@ func (g *archiveRig) set(n int, a sns.Attribute) sns.SetSubscriptionAttributes {
 	return sns.SetSubscriptionAttributes{Topic: g.topic, Subscription: sns.SubscriptionID{byte(n)}, Attribute: a}
 }
 
-// publish publishes n messages, whose group and attribute "rest" are their number modulo 3.
+// publish publishes n messages. The group ID and the attribute "rest" of each are its number modulo 3.
 func (g *archiveRig) publish(n int) {
 	for range n {
 		g.published++
@@ -87,7 +87,7 @@ func (g *archiveRig) publish(n int) {
 	}
 }
 
-// tick pulses until nothing is due, and returns how often.
+// tick applies ticks until none is due, and returns how many it applied.
 func (g *archiveRig) tick() (ticks int) {
 	for at, ever := g.state.NextTick(); ever && at <= g.now; at, ever = g.state.NextTick() {
 		if ticks++; ticks > 10_000 {
@@ -98,7 +98,7 @@ func (g *archiveRig) tick() (ticks int) {
 	return ticks
 }
 
-// readStep makes a step of at most n messages, as the leader does.
+// readStep builds a ReplayStep of at most n messages, as the leader does.
 func readStep(t *testing.T, s *sns.State, outlet *queues, replay sns.ReplayKey, n int) sns.ReplayStep {
 	t.Helper()
 	plan := s.PlanReplay(replay)
@@ -113,12 +113,12 @@ func readStep(t *testing.T, s *sns.State, outlet *queues, replay sns.ReplayKey, 
 	return plan.Step
 }
 
-// step is the next one of the first replay.
+// step returns the next ReplayStep of the first active replay.
 func (g *archiveRig) step() sns.ReplayStep {
 	return readStep(g.t, g.state, g.outlet, g.state.Replays()[0], sns.MaxReplayStep)
 }
 
-// Publishes come between the reading of each step and its entry.
+// A replay must catch up even if new publishes arrive between reading each step and applying it.
 func TestReplayReachesTheEndOfABusyTopic(t *testing.T) {
 	g := newArchiveRig(t)
 	g.publish(2000)
@@ -177,7 +177,7 @@ func TestReplayLimit(t *testing.T) {
 	for n := range sns.MaxReplays {
 		g.do(g.subscriber(n, replayPolicy(start, 0)))
 	}
-	g.do(g.set(0, replayPolicy(start, 0))) // replaces one
+	g.do(g.set(0, replayPolicy(start, 0))) // replacing an active replay is allowed at the limit
 	g.create("u.fifo")
 	if err := g.try(g.subscriber(0, replayPolicy(start, 0))); err == nil || err.Code != sns.ReplayLimitExceeded {
 		t.Fatalf("got %v, want ReplayLimitExceeded", err)
@@ -211,7 +211,7 @@ func TestReplayDeduplicationIDFitsAQueue(t *testing.T) {
 	}
 }
 
-// Its ArchivePolicy cannot be removed any more, so it must not stand in the way.
+// A damaged topic's ArchivePolicy cannot be removed, so the policy must not prevent deleting the topic.
 func TestDamagedTopicWithArchiveCanBeDeleted(t *testing.T) {
 	g := newArchiveRig(t)
 	g.publish(1)
@@ -223,7 +223,7 @@ func TestDamagedTopicWithArchiveCanBeDeleted(t *testing.T) {
 	g.do(sns.DeleteTopic{Topic: g.topic})
 }
 
-// A snapshot with one byte changed is refused, or is a state whose replays come to an end.
+// Thaw must either reject a snapshot with one corrupted byte or return a state whose replays terminate.
 func TestThawRefusesBrokenArchives(t *testing.T) {
 	g := newArchiveRig(t)
 	g.publish(3)

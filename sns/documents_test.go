@@ -9,8 +9,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestHugeDocuments: what a subscription may be given is read while a log entry is
-// applied, so neither its length nor the number of its members is the sender's choice.
+// JSON documents in subscription attributes are parsed during apply, so their length and member count must be limited.
 func TestHugeDocuments(t *testing.T) {
 	many := func(n int) string {
 		var b strings.Builder

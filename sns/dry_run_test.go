@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// dryRunRig is a topic, and an outlet that has every queue but q0.
+// dryRunRig is a test fixture with one topic. It is also the Outlet, in which every queue except q0 exists.
 type dryRunRig struct {
 	t       *testing.T
 	state   *sns.State
@@ -66,7 +66,7 @@ func filteredBy(scope sns.FilterScope, policy string) []sns.Attribute {
 	return []sns.Attribute{{Name: sns.FilterPolicyScope, Value: scope.String()}, {Name: sns.FilterPolicyAttribute, Value: policy}}
 }
 
-// tryAndPublish wants the trial to change nothing, and the publish to reach the queues that it named.
+// tryAndPublish checks that a dry run changes nothing, and that the real publish reaches the predicted queues.
 func (r *dryRunRig) tryAndPublish(m sns.Message) []sns.Forecast {
 	r.t.Helper()
 	entry := sns.PublishEntry{GroupID: m.GroupID, DeduplicationID: m.DeduplicationID, Content: sns.AppendMessage(nil, &m)}
@@ -138,7 +138,8 @@ func (g generator) publication() sns.Message {
 	return m
 }
 
-// checkFilterLines wants the lines to be the policy, and one to say no just when the policy does.
+// checkFilterLines checks that v.Lines add up to the policy, and that some line has an Objection exactly when the
+// message is filtered out.
 func checkFilterLines(t *testing.T, policy string, v sns.Forecast) {
 	t.Helper()
 	var joined []byte

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Stories 11 and 16: what cannot be requested is refused, and underscores are not.
+// Stories 11 and 16: URLs that cannot be requested are rejected, but underscores in host names are allowed.
 func TestValidURL(t *testing.T) {
 	for _, rest := range []string{"h", "my_hook:8080/", "h:/", "u:p%40@h/a%20b?x=%&y#z", "u:p@ss@h", "[::1]:65535/ä", "h?a@b", "h#x", "[::ffff:127.0.0.1]"} {
 		if _, err := url.Parse("http://" + rest); !validURL(rest) || err != nil {

@@ -6,9 +6,8 @@ import (
 	"testing"
 )
 
-// TestEnvelopeCharacters: the document has only characters that a message of a queue
-// may have (SQS API reference, SendMessage), whatever the publish has, and says the
-// same. Others do not survive XML, and then the digest of the body is wrong.
+// An envelope must contain only characters that SQS allows (SQS API reference, SendMessage), yet decode to the
+// published text. Other characters do not survive XML, which would make the body's digest wrong.
 func TestEnvelopeCharacters(t *testing.T) {
 	const text = "a\x00\x0b\x1f\x7f\u0085 \"\\/\r\n\t é \ufffd\ufffe\uffff \U0001F600\U0001FFFE"
 	stored := Stored{Message: Message{

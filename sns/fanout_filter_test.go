@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// counter is an outlet that counts the copies of each command.
+// counter is an Outlet that counts delivered copies and charges the given steps for each.
 type counter struct{ copies, steps int }
 
 func (*counter) Store([]byte) uint64 { return 1 }
@@ -17,19 +17,17 @@ func (c *counter) Deliver(*sns.Copy) (sns.Outcome, int) {
 	return sns.Delivered, c.steps
 }
 
-// TestFanOutToCostlyQueues: so does one whose copies take more than a step each.
+// A fan-out whose copies each cost many steps continues in ticks, and reaches every subscription once.
 func TestFanOutToCostlyQueues(t *testing.T) {
 	fanOutInParts(t, &counter{steps: 99}, `{"a":["last"]}`)
 }
 
-// TestFanOutOfCostlyFilters: a publish whose body has many values for filters to
-// look at goes on with Pulses, and reaches every subscription once.
+// A publish whose body has many values for filters to examine continues in ticks, and reaches every subscription once.
 func TestFanOutOfCostlyFilters(t *testing.T) {
 	fanOutInParts(t, &counter{}, `{"a":[`+strings.Repeat("1,", 6_400)+`"last"]}`)
 }
 
-// fanOutInParts publishes a text to 50 subscriptions, each of which takes about a
-// hundred steps.
+// fanOutInParts publishes text to 50 subscriptions, each of which costs about 100 steps of the entry's budget.
 func fanOutInParts(t *testing.T, out *counter, text string) {
 	t.Helper()
 	s := sns.New()

@@ -51,13 +51,13 @@ func filterPolicy(t *testing.T, text string) *sns.FilterPolicy {
 	return p
 }
 
-// filteredPublish is a message to subscriptions that all have the same filter policy.
+// filteredPublish describes a publish to subscriptions that all have the same filter policy.
 type filteredPublish struct {
 	version       uint32
 	subscriptions int
 	policy        string
-	message       sns.Message // a policy looks at its attributes, if it has any
-	restarts      bool        // after each entry
+	message       sns.Message // the policy applies to the attributes if there are any, else to the body
+	restarts      bool        // restore from a snapshot after each log entry
 }
 
 // start publishes the message to a new state.
@@ -112,8 +112,8 @@ func (p filteredPublish) copiesByEntry(t *testing.T) (copies []int) {
 	}
 }
 
-// Only the last value matches, and the others differ from it at their end. Every copy therefore proves that
-// all values were read, whatever steps were charged for it.
+// Only the last value matches, and the others differ from it only in their last character. Each delivered copy
+// therefore proves that all values were read, regardless of the steps charged.
 func TestBytesThatFiltersReadInOneEntryAreBounded(t *testing.T) {
 	const bound = 1 << 20
 	text := strings.Repeat("é", 500)
@@ -137,7 +137,7 @@ func TestBytesThatFiltersReadInOneEntryAreBounded(t *testing.T) {
 }
 
 func TestEachTurnOfAFanOutPaysForParsing(t *testing.T) {
-	body := `{"a":1,"b":"` + strings.Repeat("x", 1800<<10) + `"}` // 900 steps
+	body := `{"a":1,"b":"` + strings.Repeat("x", 1800<<10) + `"}` // parsing this body costs 900 steps
 	for _, restarts := range []bool{false, true} {
 		p := filteredPublish{version: 6, subscriptions: 102, policy: `{"a":[1]}`, message: sns.Message{Text: []byte(body)}, restarts: restarts}
 		if got, want := p.copiesByEntry(t), []int{100, 1, 1}; !slices.Equal(got, want) {
@@ -170,7 +170,7 @@ func TestMostAlternativesOnALongArrayStillFilter(t *testing.T) {
 	}
 }
 
-// fullQueues reports every queue as full, and no account.
+// fullQueues is a StorageQuotas that reports every queue as full, but no account.
 type fullQueues struct{ sns.StorageQuotas }
 
 func (fullQueues) AccountFull(string) (int, bool)            { return 0, false }

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// FuzzFilterPolicy: no policy and no message brings the engine down; what it
-// accepts is JSON, reads back as it was given, and agrees with the naive engine.
+// No policy or message may crash the filter engine. An accepted policy must be valid JSON, read back unchanged, and
+// give the same results as the naive reference engine.
 func FuzzFilterPolicy(f *testing.F) {
 	for _, seed := range [][2]string{
 		{`{"a":["x",1,null,{"prefix":"y"}]}`, `{"a":["x",{"b":1}]}`},
@@ -23,7 +23,7 @@ func FuzzFilterPolicy(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, policy, message string) {
 		if !utf8.ValidString(policy) || !utf8.ValidString(message) {
-			return // httpapi lets no other text in
+			return // httpapi rejects invalid UTF-8
 		}
 		for _, scope := range []sns.FilterScope{sns.MessageAttributesScope, sns.MessageBodyScope} {
 			p, err := sns.ParseFilterPolicy(policy, scope)

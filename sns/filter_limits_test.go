@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// list returns n conditions that are text.
+// texts returns a JSON array of n distinct string conditions.
 func texts(n int) string {
 	var b strings.Builder
 	for i := range n {
@@ -18,9 +18,8 @@ func texts(n int) string {
 	return "[" + b.String()[1:] + "]"
 }
 
-// TestFilterLimits: the complexities are those of AWS recordings
-// test_policy_complexity and test_sub_filter_policy_nested_property_constraints,
-// and of the SNS developer guide, "Filter policy constraints".
+// The complexity values come from the AWS recordings test_policy_complexity and
+// test_sub_filter_policy_nested_property_constraints, and from the SNS developer guide, "Filter policy constraints".
 func TestFilterLimits(t *testing.T) {
 	const tooMany, tooComplex = "FilterPolicy: Filter policy can not have more than 5 keys", "FilterPolicy: Filter policy is too complex"
 	or := func(n, m int) string {

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// heapOf is the heap that one result of a function keeps alive, in bytes, averaged over some results.
+// heapOf calls build the given number of times and returns the average heap bytes that one result retains.
 func heapOf(results int, build func() any) int {
 	kept := make([]any, results)
 	var before, after runtime.MemStats
@@ -57,8 +57,8 @@ func TestParsedMessageTakesAtMost13TimesItsText(t *testing.T) {
 	}
 }
 
-// Both sides include the text, which the owner of a pattern or a policy counts. Long strings are
-// estimated a little more than twice too high, because most of them are not copied.
+// Both the estimate and the measurement include the source text, which the owner of a pattern or policy counts. Long
+// strings are overestimated by slightly more than a factor of two, because most are not copied.
 func TestEstimatedSizesAreWithinAboutAFactorOfTwo(t *testing.T) {
 	if testenv.Race {
 		t.Skip("the race detector pads small allocations")

@@ -15,15 +15,15 @@ import (
 	"holdfast.internal/sns"
 )
 
-// This is a second engine for filter policies, straight from their grammar: it
-// compiles nothing, knows no shortcut, and tries all there is to try.
+// This file is a naive reference engine for filter policies, written directly from their grammar. It compiles nothing
+// and tries every combination.
 
 // node is a JSON value.
 type node struct {
-	names  []string // of members; nil unless an object
-	values []node   // of members or elements
+	names  []string // member names; nil unless an object
+	values []node   // object members or array elements
 	scalar any      // string, json.Number, bool, nil
-	kind   byte     // o, a or s
+	kind   byte     // 'o' (object), 'a' (array) or 's' (scalar)
 }
 
 func parseNode(text string) (node, bool) {
@@ -68,10 +68,10 @@ func readNode(d *json.Decoder) (node, bool) {
 	return n, err == nil
 }
 
-// wish is what one branch of a policy wants: conditions by path.
+// wish holds the conditions of one $or branch of a policy, keyed by path.
 type wish map[string]node
 
-// naiveBranches lists the branches of a policy.
+// naiveBranches expands the $or alternatives of a policy into a list of branches.
 func naiveBranches(policy node, path string, branches []wish) []wish {
 	for i, name := range policy.names {
 		v := policy.values[i]
@@ -111,11 +111,11 @@ func naiveAlternatives(v node) bool {
 	return true
 }
 
-// leaf is a scalar of a message, and in which element of which array it is.
+// leaf is a scalar value in a message, with its path and its index in each enclosing array.
 type leaf struct {
 	path    string
 	value   any
-	in      map[int]int // array → index
+	in      map[int]int // element index by array number
 	escaped bool        // compare strings in their escaped form, too
 }
 
@@ -147,7 +147,7 @@ func naiveLeaves(n node, path string, in map[int]int, arrays *int, leaves []leaf
 	return leaves
 }
 
-// naiveMessage is a message in the form that the naive engine looks at.
+// naiveMessage is a message parsed for the naive engine.
 type naiveMessage struct {
 	unfit  sns.FilterOutcome
 	leaves []leaf
@@ -190,8 +190,7 @@ func naiveAttributes(attributes []sns.PayloadAttribute) naiveMessage {
 	return m
 }
 
-// naiveMatches tries each branch, and in it each way to choose a leaf or the
-// absence for each key.
+// naiveMatches reports whether any branch matches. For each key it tries every leaf, and the key being absent.
 func naiveMatches(branches []wish, leaves []leaf) bool {
 	return slices.ContainsFunc(branches, func(b wish) bool {
 		keys := make([]string, 0, len(b))
@@ -273,7 +272,7 @@ func naiveCondition(condition node, l leaf) bool {
 	return condition.scalar == l.value
 }
 
-// naiveText holds a string, in both of its forms, against f.
+// naiveText reports whether l is a string that satisfies f, either as is or, if l.escaped, in its escaped form.
 func naiveText(l leaf, f func(string) bool) bool {
 	text, ok := l.value.(string)
 	if !ok {
@@ -324,7 +323,7 @@ func naiveNumeric(terms []node, l leaf) bool {
 	return true
 }
 
-// naiveAny reports whether the value is one of those of an anything-but.
+// naiveAny reports whether l matches any operand of an anything-but condition.
 func naiveAny(want node, l leaf) bool {
 	switch want.kind {
 	case 'a':
@@ -369,7 +368,7 @@ func naivePattern(name, pattern, text string) bool {
 	panic(name)
 }
 
-// naiveFolded is a regular expression for the pattern in any case.
+// naiveFolded returns a regular expression that matches pattern case-insensitively.
 func naiveFolded(pattern string) string {
 	var b strings.Builder
 	for _, c := range pattern {

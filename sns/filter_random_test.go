@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestFilterAgainstNaive compares the engine with the naive one.
+// TestFilterAgainstNaive compares the filter engine with the naive reference engine on random input.
 func TestFilterAgainstNaive(t *testing.T) {
 	evaluations := testenv.Size(t, 50_000, 1_000_000, 10_000_000)
 	const policies, messages = 25, 40
@@ -24,7 +24,7 @@ func TestFilterAgainstNaive(t *testing.T) {
 			tried++
 			p, err := sns.ParseFilterPolicy(text, scope)
 			if err != nil {
-				continue // over a limit
+				continue // the random policy exceeds a limit
 			}
 			accepted++
 			n, _ := parseNode(text)
@@ -52,11 +52,10 @@ func TestFilterAgainstNaive(t *testing.T) {
 	}
 }
 
-// generator makes policies and messages of few names and values, so that they
-// often meet.
+// generator builds random policies and messages from a few names and values, so that they often match.
 type generator struct {
 	*rand.Rand
-	arrays bool // make many arrays of objects, and of the rest still less
+	arrays bool // favor arrays of objects, and use even fewer names and values
 }
 
 type generated struct {
@@ -113,7 +112,7 @@ func (g generator) scalar() string {
 	return g.pick("true", "false", "null")
 }
 
-// list joins one to n of what f makes.
+// list joins between 1 and n results of f with commas.
 func (g generator) list(n int, f func() string) string {
 	parts := make([]string, 1+g.IntN(n))
 	for i := range parts {

@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Outcomes, Work and Size are replicated, so old logs replay only while they stay the same. The digests
-// were computed by running this test on the release with state version 5. Never change them.
+// Match outcomes, Work and Size affect replicated state, so changing them would break the replay of old logs. The
+// digests were computed by running this test on the release with state version 5. Never change them.
 func TestMatchingEqualsStateVersion5(t *testing.T) {
 	for _, tt := range []struct {
 		name, digest  string
@@ -45,7 +45,8 @@ func TestMatchingEqualsStateVersion5(t *testing.T) {
 	}
 }
 
-// describeMatches uses a text as an event pattern, a mapping filter and a filter policy of each scope.
+// describeMatches parses text as an event pattern, a mapping filter and a filter policy of each scope, and writes the
+// results of matching to w.
 func describeMatches(w io.Writer, text string, bodies []string, payloads []*sns.Payload) (matches int) {
 	for _, scope := range []sns.FilterScope{sns.MessageAttributesScope, sns.MessageBodyScope} {
 		if policy, err := sns.ParseFilterPolicy(text, scope); err == nil {
@@ -68,7 +69,7 @@ func describeMatches(w io.Writer, text string, bodies []string, payloads []*sns.
 	return matches
 }
 
-// caseText draws from characters whose forms overlap or differ in length, and from invalid UTF-8.
+// caseText returns random text from invalid UTF-8 and characters whose case forms overlap or differ in length.
 func (g generator) caseText() string {
 	groups := [][]string{
 		{"k", "K", "\u212a"},

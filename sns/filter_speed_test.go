@@ -8,8 +8,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// subscriptions are the policies of a thousand subscriptions of one topic, of
-// the kinds that users write.
+// subscriptions returns 1,000 realistic filter policies, as for the subscriptions of one topic.
 func subscriptions(tb testing.TB, scope sns.FilterScope) []*sns.FilterPolicy {
 	tb.Helper()
 	policies := make([]*sns.FilterPolicy, 1000)
@@ -36,7 +35,7 @@ func subscriptions(tb testing.TB, scope sns.FilterScope) []*sns.FilterPolicy {
 	return policies
 }
 
-// messageFor has the same fields in attributes and body.
+// messageFor returns a message that has the same fields in its attributes and its body.
 func messageFor() *sns.Payload {
 	return sns.NewPayload([]sns.PayloadAttribute{
 		{Name: "store", DataType: "String", Value: "store-17"},
@@ -59,7 +58,7 @@ func TestFilterDoesNotAllocate(t *testing.T) {
 	for scope, list := range policies {
 		m := messageFor()
 		matched := 0
-		for _, p := range list { // parses the message
+		for _, p := range list { // the first evaluation parses the message
 			if p.Matches(m) {
 				matched++
 			}
@@ -77,7 +76,7 @@ func TestFilterDoesNotAllocate(t *testing.T) {
 	}
 }
 
-// TestFilterWork: the work that is told is in proportion to what is looked at.
+// The work that Payload.Work reports must be proportional to the number of values examined.
 func TestFilterWork(t *testing.T) {
 	p, err := sns.ParseFilterPolicy(`{"a":["x"],"b":["y"]}`, sns.MessageBodyScope)
 	if err != nil {
@@ -115,8 +114,7 @@ func TestFilterWork(t *testing.T) {
 	}
 }
 
-// TestFilterHostile: what is made to be slow is not. Each of these takes minutes
-// or gigabytes where the work is not bounded.
+// Inputs crafted to be slow must stay cheap. Without bounds on the work, each would take minutes or gigabytes.
 func TestFilterHostile(t *testing.T) {
 	deep := strings.Repeat("[", 900) + strings.Repeat(`{"a":"x"},`, 20_000) + `{"b":"y"}` + strings.Repeat("]", 900)
 	long := strings.Repeat("n", 1000)
@@ -158,7 +156,7 @@ func BenchmarkFilter(b *testing.B) {
 		b.Run(scope.String(), func(b *testing.B) {
 			policies := subscriptions(b, scope)
 			b.ReportAllocs()
-			for b.Loop() { // one publish: parsed once, held against a thousand policies
+			for b.Loop() { // each iteration parses one message and matches it against 1,000 policies
 				m := messageFor()
 				for _, p := range policies {
 					p.Matches(m)

@@ -12,8 +12,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// filterCase is a line of testdata/filter_cases.json, whose outcomes were
-// executed with the engine of AWS, recorded at AWS, or are documented.
+// filterCase is an entry of testdata/filter_cases.json. The expected outcomes come from running AWS's engine, from
+// recordings of AWS, or from its documentation.
 type filterCase struct {
 	ID         int
 	Scope      string
@@ -61,7 +61,7 @@ func TestFilterCases(t *testing.T) {
 					t.Fatalf("%s: %v", c.Policy, err)
 				}
 				m := sns.NewPayload(c.Attributes, c.Body)
-				for range 2 { // the second time it is parsed already
+				for range 2 { // the second evaluation reuses the parsed message
 					if got := outcomeNames[p.Evaluate(m)]; got != c.Outcome {
 						t.Errorf("%s on %v %s: got %s, want %s", c.Policy, c.Attributes, c.Body, got, c.Outcome)
 					}
@@ -71,9 +71,8 @@ func TestFilterCases(t *testing.T) {
 	}
 }
 
-// TestFilterErrors holds the errors against testdata/filter_errors.json: those
-// recorded at AWS, and those of its engine. A line without a detail is a policy
-// that is surprising, and accepted.
+// TestFilterErrors compares errors with testdata/filter_errors.json, which has errors recorded at AWS or produced by
+// its engine. An entry without a Detail is a policy that is accepted, although one might expect an error.
 func TestFilterErrors(t *testing.T) {
 	var cases []struct {
 		Policy, Detail string
@@ -108,7 +107,7 @@ func TestFilterErrors(t *testing.T) {
 	}
 }
 
-// filterText is what a client reads of a refused policy, behind the beginning that all have.
+// filterText returns the client-visible error text for a rejected policy, without the common prefix.
 func filterText(t *testing.T, err error) string {
 	t.Helper()
 	text, ok := strings.CutPrefix(words.Describe(err), "InvalidParameter: Invalid parameter: ")

@@ -12,16 +12,16 @@ import (
 	"holdfast.internal/sns"
 )
 
-// modelJob is a job of the naive table, which is one list.
+// modelJob is a pending delivery in the reference model, which keeps all of them in one slice.
 type modelJob struct {
 	to           byte
 	number, body uint64
 	attempts     uint32
-	from, until  sns.Time // between which it is due
+	from, until  sns.Time // earliest and latest allowed due time
 }
 
-// jobPlayer gives random commands to a State, to a twin that is thawed now and then, and to
-// the naive table.
+// jobPlayer applies random commands to a State, to a twin that is periodically restored from a snapshot, and to the
+// reference model.
 type jobPlayer struct {
 	*rand.Rand
 	t       *testing.T
@@ -36,7 +36,7 @@ type jobPlayer struct {
 	dead               []string
 }
 
-const modelLimit = 300 // jobs of a subscription: more than a page
+const modelLimit = 300 // pending deliveries per subscription; exceeds one page
 
 var modelDelays = []time.Duration{0, 2 * time.Second, 9 * time.Second}
 
@@ -144,7 +144,7 @@ func (g *jobPlayer) retryAll(to byte) {
 	}
 }
 
-// report reports twice about a job, and sometimes about its attempt before.
+// report sends a duplicated attempt report for pending delivery i, sometimes for its previous attempt.
 func (g *jobPlayer) report(i int) {
 	j := &g.jobs[i]
 	r := sns.Report{Subscription: modelKey(j.to), Job: j.number, Attempt: j.attempts, Verdict: sns.Retryable}

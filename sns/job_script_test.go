@@ -13,8 +13,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestJobScripts plays the scripts in testdata/jobs, which know the commands of TestScripts
-// and those of jobCommand. After each they show all jobs; a subscription has room for three.
+// TestJobScripts runs the scripts in testdata/jobs, which can use the commands of TestScripts and jobCommand. All
+// pending deliveries are printed after each command. A subscription is limited to three.
 func TestJobScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/jobs", func(t *testing.T, path string) {
 		s := &script{state: sns.New(), outlet: &queues{gone: map[string]bool{}}, now: start, version: 2}
@@ -28,7 +28,7 @@ func TestJobScripts(t *testing.T) {
 	})
 }
 
-// jobCommand reads COMMAND TOPIC SUBSCRIPTION [JOB [ATTEMPT]]; nil if it is none about jobs.
+// jobCommand parses COMMAND TOPIC SUBSCRIPTION [JOB [ATTEMPT]]. It returns nil for commands unrelated to deliveries.
 func (s *script) jobCommand(d *datadriven.TestData) sns.Command {
 	var args [4]string
 	for i, a := range d.CmdArgs {

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestThawChangedJobs changes each byte of a state with jobs: what is not refused can be used.
+// TestThawChangedJobs corrupts each byte of a snapshot with pending deliveries. Any state Thaw accepts must be usable.
 func TestThawChangedJobs(t *testing.T) {
 	g := newJobPlayer(t, 1)
 	for range 8 {
@@ -37,8 +37,8 @@ func TestThawChangedJobs(t *testing.T) {
 	}
 }
 
-// Story 5: a controller subscribes every second. There is one confirmation a minute, and the
-// token of the first stays good.
+// Story 5: a controller calls Subscribe every second. Only one confirmation is sent per minute, and the first token
+// stays valid.
 func TestSubscribingEverySecond(t *testing.T) {
 	g, sent := newJobPlayer(t, 1), 0
 	for i := range 1200 {
@@ -57,7 +57,7 @@ func TestSubscribingEverySecond(t *testing.T) {
 	g.do(sns.ConfirmSubscription{Token: sns.ParseToken(shown.Token)})
 }
 
-// forgetful is an Outlet that keeps nothing.
+// forgetful is an Outlet that discards its records.
 type forgetful struct {
 	sns.Outlet
 	stored uint64
@@ -68,7 +68,7 @@ func (f *forgetful) Store([]byte) uint64 {
 	return f.stored
 }
 
-// TestJobMemory measures a full outbox, and one in which every third job is left.
+// TestJobMemory measures the memory per pending delivery at the subscription's limit, and after two thirds are dropped.
 func TestJobMemory(t *testing.T) {
 	if testenv.Race {
 		testenv.LeaveTo(t, "test") // the race detector changes the sizes
@@ -100,7 +100,7 @@ func TestJobMemory(t *testing.T) {
 	check()
 }
 
-// functionTopic makes a topic with subscriptions of functions. do finishes fan-outs.
+// functionTopic creates a topic with Lambda subscriptions. do applies a command and completes its fan-outs.
 func functionTopic(tb testing.TB, subscriptions int) (s *sns.State, do func(sns.Command)) {
 	tb.Helper()
 	s, at := sns.New(), sns.Moment{Now: start, Version: 2, Outlet: &forgetful{}}
@@ -133,7 +133,7 @@ func TestDeletedTopicLeavesNoOutbox(t *testing.T) {
 	}
 }
 
-// BenchmarkFreezeJobs is the pause of a snapshot with a million jobs.
+// BenchmarkFreezeJobs measures how long a snapshot blocks apply with a million pending deliveries.
 func BenchmarkFreezeJobs(b *testing.B) {
 	for _, subscriptions := range []int{10, 100_000} {
 		b.Run(fmt.Sprint(subscriptions, " subscriptions"), func(b *testing.B) {

@@ -10,11 +10,11 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestEventPatternAgainstNaive compares patterns with the naive engine of filter policies. Wide
-// patterns have up to eleven keys in arrays, where each key has one place in the event, so that
-// the rule for more than five such keys must give the same outcome.
+// TestEventPatternAgainstNaive compares event patterns with the naive filter policy engine. Wide patterns have up to
+// eleven keys in arrays. Each key occurs at only one place in the event, so the stricter rule for more than five such
+// keys must give the same outcome.
 func TestEventPatternAgainstNaive(t *testing.T) {
-	var matched, total [2]int // narrow and wide
+	var matched, total [2]int // index 0 counts narrow patterns, index 1 wide patterns
 	for seed := range uint64(testenv.Size(t, 60, 1_000, 10_000)) {
 		g, wide := generator{rand.New(rand.NewPCG(seed, 7)), seed%4 >= 2}, seed%2
 		newPattern, newEvent := func() string { return g.policyObject(2) }, func() string { return g.object(3) }
@@ -30,7 +30,7 @@ func TestEventPatternAgainstNaive(t *testing.T) {
 			text := newPattern()
 			p, err := sns.ParseEventPattern(text)
 			if err != nil {
-				continue // over a limit
+				continue // the random pattern exceeds a limit
 			}
 			n, _ := parseNode(text)
 			branches := naiveBranches(n, "", []wish{{}})
@@ -53,8 +53,8 @@ func TestEventPatternAgainstNaive(t *testing.T) {
 	}
 }
 
-// wideShape joins members in the shape of wide events: two arrays side by side, one of which has
-// two more in each element.
+// wideShape builds the JSON object of a wide pattern or event: two sibling arrays, one of which has two more arrays in
+// each element.
 func wideShape(leaves func(names ...string) []string, nest func(name string, members func() []string) string) string {
 	inner := func(names ...string) func() []string { return func() []string { return leaves(names...) } }
 	outer := func() []string {

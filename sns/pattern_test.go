@@ -21,7 +21,7 @@ func eventPattern(t *testing.T, text string) *sns.EventPattern {
 	return p
 }
 
-// numbered joins n copies of a text, in which # stands for the number of the copy.
+// numbered joins n copies of text with commas, replacing # with the index of each copy.
 func numbered(n int, text string) string {
 	copies := make([]string, n)
 	for i := range copies {
@@ -30,7 +30,7 @@ func numbered(n int, text string) string {
 	return strings.Join(copies, ",")
 }
 
-// thousandBranches makes members with three times ten alternatives, for the keys a, b and c.
+// thousandBranches returns three $or members (keys a, b, c) of ten alternatives each, which expand to 1,000 branches.
 func thousandBranches(conditions string) string {
 	or := func(key string) string { return `"$or":[` + numbered(10, `{"`+key+`":`+conditions+`}`) + `]` }
 	return or("a") + "," + or("b") + "," + or("c")
@@ -110,7 +110,7 @@ func TestMatchRecord(t *testing.T) {
 	}
 	for _, tt := range []struct {
 		patterns           []string
-		matching, filtered []string // bodies
+		matching, filtered []string // bodies that must match, and bodies that must not
 	}{
 		{nil, []string{"plain"}, nil},
 		{[]string{source}, []string{"plain", `{"k":"v"}`, "{", deep(1000)}, nil},
@@ -140,7 +140,7 @@ func TestMatchRecord(t *testing.T) {
 	}
 }
 
-// None of these bodies of 1 MiB matches. The record is delivered if that cannot be decided.
+// None of these 1 MiB bodies matches. If the step limit leaves the match undecided, the record is delivered.
 func TestEventPatternStepsAreBounded(t *testing.T) {
 	fill := func(elements string) string {
 		return "[" + strings.Repeat(elements+",", 1<<20/(len(elements)+1)-10) + elements + "]"

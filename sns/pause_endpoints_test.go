@@ -38,7 +38,7 @@ func TestPauseEndpoints(t *testing.T) {
 	}
 }
 
-// The notice has the only token that undoes what anybody may do with a link.
+// Anyone with the link can unsubscribe, and only the token in the unsubscribe notice can undo that.
 func TestPauseDoesNotHoldTheNoticeOfAnUnsubscription(t *testing.T) {
 	s, at, topic, id := sns.New(), sns.Moment{Now: start, Version: 2, Outlet: &forgetful{}}, key("t"), sns.SubscriptionID{1}
 	apply := func(c sns.Command) {

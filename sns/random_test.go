@@ -22,8 +22,7 @@ const (
 
 func key(name string) sns.TopicKey { return sns.TopicKey{Account: account, Name: name} }
 
-// queues is an Outlet that keeps what it is given. Queues whose names are in gone
-// do not exist.
+// queues is an Outlet that records all stored records and copies. Queues named in gone do not exist.
 type queues struct {
 	records [][]byte
 	copies  []sns.Copy
@@ -43,26 +42,26 @@ func (q *queues) Deliver(c *sns.Copy) (sns.Outcome, int) {
 	return sns.Delivered, 0
 }
 
-// modelPublish is a publish as the model sees it: who is still to get it.
+// modelPublish tracks which subscriptions a publish should reach and has reached.
 type modelPublish struct {
 	topic  string
 	text   string
-	number int   // of the publish, from 0
-	last   int   // the newest subscription
-	served []int // subscriptions, in the order in which they got it
+	number int   // index of the publish, from 0
+	last   int   // newest subscription number at publish time; -1 once finished
+	served []int // subscription numbers, in delivery order
 }
 
 type modelSubscription struct {
 	topic  string
 	owner  string
-	number int // rises with every subscription
+	number int // increases with every subscription
 	id     sns.SubscriptionID
-	filter string // the only text that it lets through; empty: all
-	since  int    // publishes that were stored before the filter became what it is
+	filter string // the only message text that passes; empty for no filter
+	since  int    // number of publishes stored before the filter last changed
 }
 
-// topicPlayer plays random commands to a State, to one that was thawed from it, and
-// to a model that has all subscriptions in one list.
+// topicPlayer applies random commands to a State, to a twin restored from its snapshot, and to a reference model that
+// keeps all subscriptions in one slice.
 type topicPlayer struct {
 	*rand.Rand
 	state, twin   *sns.State
@@ -70,7 +69,7 @@ type topicPlayer struct {
 	now           sns.Time
 	entry         uint64
 	number        int
-	known         []modelSubscription // in the order of their numbers
+	known         []modelSubscription // sorted by subscription number
 	publishes     []*modelPublish
 }
 
@@ -79,8 +78,8 @@ var (
 	modelOwners = []string{account, stranger}
 )
 
-// TestModel checks that every publish reaches exactly the subscriptions that it
-// should, in their order, whatever happens between the steps of it.
+// TestModel checks that every publish reaches exactly the right subscriptions, in order, whichever commands are applied
+// during its fan-out.
 func TestModel(t *testing.T) {
 	runs := testenv.Size(t, 8, 40, 40)
 	for seed := range uint64(runs) {
@@ -99,7 +98,7 @@ func TestModel(t *testing.T) {
 
 func (g *topicPlayer) step(t *testing.T) string {
 	t.Helper()
-	if g.IntN(3) == 0 || g.entry == 0 { // else it is one more command of the entry
+	if g.IntN(3) == 0 || g.entry == 0 { // otherwise the command joins the current log entry
 		g.entry++
 		g.now += sns.Time(g.IntN(3000))
 	}
@@ -134,7 +133,7 @@ func (g *topicPlayer) step(t *testing.T) string {
 	return g.compare()
 }
 
-// compareResult checks that a publish without a record is one that nobody gets.
+// compareResult checks that a publish is left unstored only if no subscription should receive it.
 func (g *topicPlayer) compareResult(c sns.Command, result sns.Result) string {
 	r, ok := result.(sns.PublishBatchResult)
 	if !ok || sns.IsFIFO(c.Target().Name) {
@@ -153,7 +152,7 @@ func (g *topicPlayer) moment(o *queues) sns.Moment {
 	return sns.Moment{Index: g.entry, Now: g.now, Rules: sns.Rules{DedupWindow: time.Minute}, Outlet: o}
 }
 
-// changeTwin thaws the state, and compares it with the twin of before.
+// changeTwin checks that the state and its twin encode identically, then restores a new twin from the state.
 func (g *topicPlayer) changeTwin(t *testing.T) string {
 	t.Helper()
 	g.entry++
@@ -242,7 +241,7 @@ func (g *topicPlayer) publish(topic string) sns.Command {
 	return c
 }
 
-// model does what a command that was not refused does.
+// model applies a successful command to the reference model.
 func (g *topicPlayer) model(c sns.Command, result sns.Result) {
 	drop := func(gone func(s modelSubscription) bool) { g.known = slices.DeleteFunc(g.known, gone) }
 	switch c := c.(type) {
@@ -276,7 +275,7 @@ func (g *topicPlayer) model(c sns.Command, result sns.Result) {
 	}
 }
 
-// compare checks what has come to queues since the last command.
+// compare checks the copies delivered to queues since the last command.
 func (g *topicPlayer) compare() string {
 	if !reflect.DeepEqual(g.outlet.copies, g.other.copies) || len(g.outlet.records) != len(g.other.records) {
 		return fmt.Sprintf("the twin delivers %+v, not %+v", g.other.copies, g.outlet.copies)
@@ -308,8 +307,7 @@ func (g *topicPlayer) compare() string {
 	return g.compareEnd()
 }
 
-// compareEnd checks, when nothing waits any more, that nobody was left out who
-// could not have been.
+// compareEnd checks, once no fan-out is unfinished, that each publish reached every subscription that had to get it.
 func (g *topicPlayer) compareEnd() string {
 	if g.state.Totals().Waiting > 0 {
 		return ""
@@ -324,7 +322,7 @@ func (g *topicPlayer) compareEnd() string {
 				return fmt.Sprintf("%+v did not reach %+v", p, s)
 			}
 		}
-		p.last = -1 // it is done
+		p.last = -1 // mark the publish as finished
 	}
 	counts := map[string]int{}
 	for _, s := range g.known {
@@ -338,7 +336,7 @@ func (g *topicPlayer) compareEnd() string {
 	return g.compareOwners()
 }
 
-// compareOwners checks the lists of those who have subscribed.
+// compareOwners compares each owner's subscription list with the model.
 func (g *topicPlayer) compareOwners() string {
 	for _, owner := range modelOwners {
 		want := 0

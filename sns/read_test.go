@@ -22,8 +22,8 @@ func reads(k sns.TopicKey, id sns.SubscriptionID) []sns.Read {
 	}
 }
 
-// compareReads asks every question: Answer changes nothing, not even the time, and
-// says what Apply says.
+// compareReads runs every read-only command. Read must return the same result as Apply, and change nothing, not even
+// the state's time.
 func (g *topicPlayer) compareReads() string {
 	k, id := key("missing"), sns.SubscriptionID{}
 	if len(g.known) > 0 && g.number%3 > 0 {
@@ -43,7 +43,7 @@ func (g *topicPlayer) compareReads() string {
 	for i, q := range all {
 		result, _, err := g.state.Apply(g.moment(g.outlet), q)
 		g.twin.Apply(g.moment(g.other), q)
-		early, earlyErr := g.state.Read(0, q) // time does not go back
+		early, earlyErr := g.state.Read(0, q) // an earlier time must be treated as the state's time
 		if want := [2]any{result, err}; !reflect.DeepEqual(responses[i], want) || !reflect.DeepEqual([2]any{early, earlyErr}, want) {
 			return fmt.Sprintf("%T%+v: got %+v, and %+v at an earlier time, want %+v", q, q, responses[i], early, want)
 		}
@@ -51,7 +51,7 @@ func (g *topicPlayer) compareReads() string {
 	return g.compareMissing(k)
 }
 
-// compareMissing holds Missing against Apply, for every command that needs k to exist.
+// compareMissing checks that Missing agrees with Apply for every command that requires topic k to exist.
 func (g *topicPlayer) compareMissing(k sns.TopicKey) string {
 	all := []sns.Command{
 		sns.DeleteTopic{Topic: k},
@@ -87,7 +87,7 @@ func (g *topicPlayer) compareMissing(k sns.TopicKey) string {
 	return ""
 }
 
-// What can act is not missing, and to find that out allocates nothing.
+// Missing must return false, without allocating, for commands that can take effect.
 func TestNotMissing(t *testing.T) {
 	s := someState(t)
 	for _, c := range []sns.Command{

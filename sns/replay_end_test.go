@@ -10,7 +10,7 @@ import (
 func TestEndingPointIsExclusiveFromVersion5(t *testing.T) {
 	end := start.Add(time.Second)
 	for version, want := range map[uint32]int{4: 2, 5: 1} {
-		for _, archived := range []bool{true, false} { // or published after the replay has caught up
+		for _, archived := range []bool{true, false} { // false: published after the replay has caught up
 			g := newArchiveRig(t)
 			subscribe := func() {
 				at := g.moment()

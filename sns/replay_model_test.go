@@ -11,38 +11,38 @@ import (
 	"holdfast.internal/sns"
 )
 
-// expectedCopy is a message that a subscription is to get.
+// expectedCopy is a message that a subscription should receive.
 type expectedCopy struct {
 	sequence int
 	at       sns.Time
 	replayed bool
 }
 
-// modelReader is a subscription as the list of what it gets next. It knows no cursor.
+// modelReader models a subscription as the list of messages it should receive next, without a replay cursor.
 type modelReader struct {
 	todo     []expectedCopy
-	end      sns.Time // 0: none
-	filtered bool     // it wants every third message
+	end      sns.Time // the replay's EndingPoint; 0 for none
+	filtered bool     // the filter passes only every third message
 }
 
 func (r *modelReader) wants(m expectedCopy) bool { return !r.filtered || m.sequence%3 == 0 }
 
-// stop leaves what the subscription has never had.
+// stop ends the replay: it drops the replayed copies from todo, but keeps the first-time deliveries.
 func (r *modelReader) stop() {
 	r.todo, r.end = slices.DeleteFunc(r.todo, func(m expectedCopy) bool { return m.replayed }), 0
 }
 
-// replayModel plays random commands to a State, and holds each copy against its readers.
+// replayModel applies random commands to a State, and checks each delivered copy against readers.
 type replayModel struct {
 	*archiveRig
 	*rand.Rand
-	crowded bool // entries have so few steps that publishes wait for Pulses
+	crowded bool // use so small a step budget that fan-outs continue in ticks
 	days    int
 	begins  sns.Time
 	archive []expectedCopy
 	readers [4]modelReader
-	steps   []sns.ReplayStep // the latest ones: they are applied late, twice or never
-	ids     map[string]bool  // deduplication ids that replays have used
+	steps   []sns.ReplayStep // recent replay steps, to be applied late, twice or never
+	ids     map[string]bool  // deduplication IDs that replays have used
 }
 
 // TestReplayModel checks that each subscription gets exactly its messages, in order, in its
@@ -140,7 +140,7 @@ func (g *replayModel) beginning() sns.Time {
 
 func (g *replayModel) replay(n int) {
 	from, to := g.now.Add(time.Duration(1-g.IntN(50))*time.Hour), sns.Time(0)
-	if !g.crowded && g.IntN(2) == 0 { // the model cannot tell when a waiting publish is withheld
+	if !g.crowded && g.IntN(2) == 0 { // the model cannot predict when an unfinished fan-out skips a subscription
 		to = from.Add(time.Duration(g.IntN(40)) * time.Hour)
 	}
 	valid := g.days > 0 && g.beginning() <= from && from <= g.now
@@ -175,7 +175,7 @@ func (g *replayModel) retain(days int) {
 	g.do(sns.SetTopicAttributes{Topic: g.topic, Attribute: archivePolicy(days)})
 }
 
-// check holds the copies of the latest command against the readers.
+// check compares the copies delivered by the latest command with what each reader expects next.
 func (g *replayModel) check() {
 	for _, c := range g.outlet.copies {
 		r := &g.readers[c.Subscription[0]]
@@ -200,7 +200,7 @@ func (g *replayModel) check() {
 	}
 }
 
-// finish lets all replays end; then the archive holds what its policy asks for, and no more.
+// finish runs all replays to completion, then checks that the archive holds exactly what its policy retains.
 func (g *replayModel) finish() {
 	for g.tick(); len(g.state.Replays()) > 0; {
 		g.do(g.step())

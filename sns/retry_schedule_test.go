@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// TestBackoffFunctions compares the integer arithmetic with the formulas in floats.
+// TestBackoffFunctions compares the integer backoff arithmetic with the floating-point formulas.
 func TestBackoffFunctions(t *testing.T) {
 	for _, c := range []struct{ least, most, n float64 }{{1, 60, 10}, {1, 3600, 2}, {1, 3600, 3}, {5, 30, 100}, {20, 20, 3}, {3599, 3600, 100}} {
 		for name, formula := range map[string]func(i, x float64) float64{
@@ -26,7 +26,7 @@ func TestBackoffFunctions(t *testing.T) {
 	}
 }
 
-// TestFixedSchedules has the figures of the SNS developer guide.
+// The expected retry counts and durations come from the SNS developer guide.
 func TestFixedSchedules(t *testing.T) {
 	for _, c := range []struct {
 		schedule RetrySchedule

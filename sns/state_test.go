@@ -15,8 +15,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestScripts plays the scripts in testdata/scripts. After each command the state
-// is frozen and thawed, so that every script also is one about snapshots.
+// TestScripts runs the scripts in testdata/scripts. The state is restored from a snapshot after each command, so every
+// script also tests snapshots.
 func TestScripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/scripts/*")
 	if err != nil || len(files) == 0 {
@@ -30,8 +30,8 @@ func TestScripts(t *testing.T) {
 	}
 }
 
-// script is a State that is told what to do. Subscriptions are known by the numbers
-// of the Subscribe that made them.
+// script runs a test script against a State. Scripts identify a subscription by the ordinal number of the Subscribe
+// command that created it.
 type script struct {
 	state   *sns.State
 	outlet  *queues
@@ -88,7 +88,7 @@ func (s *script) play(t *testing.T, d *datadriven.TestData) string {
 	return s.respond(c.Target(), result, events)
 }
 
-// pairs are the lines of a command's input, cut at the first "=".
+// pairs parses each input line of a script command as a name=value attribute.
 func pairs(d *datadriven.TestData) (list []sns.Attribute) {
 	for line := range strings.Lines(d.Input) {
 		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
@@ -191,8 +191,8 @@ func (s *script) subscriptionCommand(t *testing.T, topic sns.TopicKey, d *datadr
 	return nil, nil
 }
 
-// publishCommand publishes one message for every line: text, and perhaps group=,
-// dedup=, size=, and attributes with a type, as a:String=x.
+// publishCommand builds a batch with one message per input line. A line has the text, optionally followed by group=,
+// dedup=, size= and typed attributes such as a:String=x.
 func (s *script) publishCommand(topic sns.TopicKey, d *datadriven.TestData) sns.Command {
 	c := sns.PublishBatch{Topic: topic, Single: d.HasArg("single")}
 	for line := range strings.Lines(d.Input) {

@@ -11,8 +11,7 @@ import (
 
 const stranger = "111122223333"
 
-// listAll asks for an account's subscriptions page by page, and returns their
-// topics and endpoints.
+// listAll pages through an account's subscriptions, and returns their topics and endpoints.
 func listAll(t *testing.T, s *sns.State, account string, limit int) (list []string) {
 	t.Helper()
 	for c := (sns.ListSubscriptions{Account: account, Limit: limit}); ; {
@@ -37,8 +36,7 @@ func listAll(t *testing.T, s *sns.State, account string, limit int) (list []stri
 	}
 }
 
-// TestListSubscriptionsByOwner: an account's list has what it has subscribed to,
-// whosever topic that is.
+// ListSubscriptions returns the subscriptions that an account owns, regardless of who owns the topic.
 func TestListSubscriptionsByOwner(t *testing.T) {
 	s := sns.New()
 	do := func(c sns.Command) {
@@ -96,8 +94,8 @@ func TestListSubscriptionsByOwner(t *testing.T) {
 	check(account)
 }
 
-// TestPlaceHasNoPassword: a place tells no password, and is good nevertheless;
-// also when the subscription there is gone.
+// A pagination cursor (see PlaceOf) must omit the endpoint's password, yet resume at the right position, even if the
+// subscription at the cursor was removed.
 func TestPlaceHasNoPassword(t *testing.T) {
 	for _, removed := range []bool{false, true} {
 		s := sns.New()
@@ -141,7 +139,7 @@ func TestPlaceHasNoPassword(t *testing.T) {
 	}
 }
 
-// A client chooses the place, so what it gets must not depend on how a guess compares with a password.
+// Clients can forge a pagination cursor, so the page must not reveal how a guess compares with an endpoint's password.
 func TestPlaceCannotProbeAPassword(t *testing.T) {
 	s := sns.New()
 	for _, c := range []sns.Command{

@@ -9,9 +9,9 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestDeleteLargeTopic deletes a topic of 20,000 subscriptions of as many owners, all
-// of which wait for their confirmation. It is gone at once, and a topic of the same
-// name has nothing of it; but no command and no Pulse goes through all of them.
+// TestDeleteLargeTopic deletes a topic with 20,000 unconfirmed subscriptions, each with its own owner. The topic must
+// disappear immediately, and a new topic of the same name must inherit nothing. No single command or tick may visit all
+// the subscriptions.
 func TestDeleteLargeTopic(t *testing.T) {
 	const subscriptions = 20_000
 	s, at := sns.New(), sns.Moment{Now: start, Outlet: &queues{}}
@@ -42,7 +42,7 @@ func TestDeleteLargeTopic(t *testing.T) {
 		t.Fatalf("%d things are left, so the command went through more than %d", left, 2*subscriptions-least)
 	}
 	fresh := subscribe(subscriptions)
-	fresh.Owner = owner(0) // who has had a subscription of the old topic
+	fresh.Owner = owner(0) // this owner also subscribed to the deleted topic
 	do(fresh)
 	check := func() {
 		t.Helper()
@@ -83,7 +83,7 @@ func TestDeleteLargeTopic(t *testing.T) {
 	}
 }
 
-// TestDeleteSmallTopic: of a topic that few have subscribed to nothing is left.
+// Deleting a topic with few subscriptions must leave nothing to clean up.
 func TestDeleteSmallTopic(t *testing.T) {
 	s, at := sns.New(), sns.Moment{Now: start, Outlet: &queues{}}
 	for i := range 7 {
@@ -102,8 +102,7 @@ func TestDeleteSmallTopic(t *testing.T) {
 	}
 }
 
-// TestTextsAreBounded has 10,000 accounts ask for a subscription that they do not get:
-// their names are not kept for ever.
+// TestTextsAreBounded makes failing Subscribe calls from 10,000 accounts. Their names must not stay interned forever.
 func TestTextsAreBounded(t *testing.T) {
 	s, at := sns.New(), sns.Moment{Now: start, Outlet: &queues{}}
 	if _, _, err := s.Apply(at, sns.CreateTopic{Topic: key("t")}); err != nil {

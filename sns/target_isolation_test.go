@@ -18,7 +18,7 @@ func publishTo(topic string) sns.PublishBatch {
 
 func TestWaitingBusDoesNotThrottleTopicsAndBusesThatKeepUp(t *testing.T) {
 	b := newBuses(t)
-	b.version, b.jobs = 5, [2]int{1, 1} // later versions do not let one event take so much
+	b.version, b.jobs = 5, [2]int{1, 1} // later state versions do not let one event occupy this much memory
 	b.configure()
 	b.subscribe("topic", "of-topic")
 	b.put("other", targetOf("other", toQueue("of-bus")))

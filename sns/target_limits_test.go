@@ -50,7 +50,7 @@ func TestLargeForwardedEventsWaitWithinTheMemoryLimit(t *testing.T) {
 	t.Run("version 6", func(t *testing.T) { forwardLargeEvents(t, 6, 65) })
 }
 
-// forwardLargeEvents expects that up to limit events of 1 MiB wait.
+// forwardLargeEvents forwards 1 MiB events between buses, and expects up to limit of them to be waiting at once.
 func forwardLargeEvents(t *testing.T, version uint32, limit int) {
 	t.Helper()
 	b := newBuses(t)
@@ -75,7 +75,7 @@ func forwardLargeEvents(t *testing.T, version uint32, limit int) {
 	}
 }
 
-// panicking is an outlet that panics at every copy.
+// panicking is an Outlet that panics on every delivery.
 type panicking struct{ *buses }
 
 func (panicking) Deliver(*sns.Copy) (sns.Outcome, int) { panic("planted") }

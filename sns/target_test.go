@@ -29,7 +29,7 @@ func toTopic(name string) string    { return arnOf("sns", name) }
 func toBus(name string) string      { return arnOf("events", "event-bus/"+name) }
 func toFunction(name string) string { return arnOf("lambda", "function:"+name) }
 
-// targetOf returns a target whose source is its name.
+// targetOf returns a target whose ID is derived from name and whose SourceARN is name.
 func targetOf(name, destination string) target.Target {
 	spec := target.Spec{ARN: destination, MaxRetries: target.MaxRetries, MaxAgeSeconds: target.MaxAgeSeconds}
 	return target.Target{ID: target.NewID(name), SourceARN: name, Spec: spec}
@@ -40,25 +40,26 @@ func withDeadLetters(t target.Target) target.Target {
 	return t
 }
 
-// buses drives a State, and is its owner, outlet and quotas. Every bus but "missing" exists.
+// buses is a test fixture that drives a State and acts as its target owner, Outlet and storage quotas. Every bus except
+// "missing" exists.
 type buses struct {
 	queues
 	t     *testing.T
 	state *sns.State
 	index uint64
 	now   sns.Time
-	steps int // of an entry; 0: the default
+	steps int // step budget per log entry; 0 for the default
 	jobs  [2]int
-	// version is the state version; 0: the newest.
+	// version is the state version, or 0 for the newest.
 	version uint32
 
-	match    func(source, event string) target.Match // nil: everything matches
+	match    func(source, event string) target.Match // if nil, every event matches
 	asked    int
-	results  map[string][]target.Result // by source
+	results  map[string][]target.Result // delivery results by SourceARN
 	drained  []string
-	remove   bool            // the result of Drained
-	full     map[string]bool // queues
-	quotas   map[string]int  // of queues, and under "" of the account; copies count against them
+	remove   bool            // the value that TargetDrained returns
+	full     map[string]bool // names of the queues that are full
+	quotas   map[string]int  // limits on delivered copies by queue name; key "" is the account's limit
 	observed []sns.Event
 }
 
@@ -198,7 +199,7 @@ func (b *buses) configure() {
 
 func (b *buses) encoded() []byte { return b.state.Freeze().AppendTo(nil) }
 
-// restore continues from a snapshot.
+// restore replaces the state with one restored from its snapshot.
 func (b *buses) restore() {
 	b.t.Helper()
 	before := b.encoded()
@@ -304,7 +305,7 @@ func TestBadBodyFailsOnlyItsTarget(t *testing.T) {
 	}
 	b.put("bus", targetOf("binary", toQueue("q")))
 	b.must(eventsFor("bus", "event"))
-	b.wantTexts("q") // the large body has used up the entry's steps
+	b.wantTexts("q") // the large body used up the entry's step budget
 	b.settle()
 	b.wantTexts("q", "transformed")
 	b.wantTexts("dead", "event", "event", "event")
@@ -345,7 +346,7 @@ func TestEventPassesBetweenBusesOnce(t *testing.T) {
 	b.wantFailure("b-to-a", target.DeadLettered, "another event bus")
 	b.wantFailure("a-to-missing", target.Lost, "does not exist")
 
-	b.must(firing("scheduled", targetOf("schedule", toBus("a")))) // which is no hop
+	b.must(firing("scheduled", targetOf("schedule", toBus("a")))) // a schedule's delivery is not a bus-to-bus hop
 	b.wantTexts("q", "e", "scheduled")
 	b.wantError(sns.NotFound, sns.PutTarget{Topic: busKey("missing"), Config: targetOf("t", toQueue("q"))})
 }
@@ -373,7 +374,7 @@ func TestTenThousandTargetsAreServedOnceWithinTheStepBudget(t *testing.T) {
 	}
 }
 
-// Each event is forwarded four times, so both buses reach the limit at which the other must wait.
+// Each event is forwarded four times, so each bus reaches the limit at which the other bus must wait for it.
 func TestCongestedBusesThatTargetEachOtherDrain(t *testing.T) {
 	b := newBuses(t)
 	b.steps = 8
@@ -520,7 +521,7 @@ func TestScheduleHasASubscriptionOnlyWhileItIsNeeded(t *testing.T) {
 
 	b.must(firing("failed", function))
 	b.report(sns.Permanent, b.pending()...)
-	want(1, 2) // for its dead letter
+	want(1, 2) // the subscription remains because it has a dead letter
 	b.wantTexts("dead", "failed")
 	b.remove = true
 	b.must(firing("x", function))

@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// someState is a state with something of everything in it.
+// someState returns a state that uses a wide range of features, for snapshot tests.
 func someState(t *testing.T) *sns.State {
 	t.Helper()
 	s, outlet := sns.New(), &queues{}
@@ -59,8 +59,8 @@ func someState(t *testing.T) *sns.State {
 	return s
 }
 
-// TestThawRefuses cuts an encoded state off everywhere, and changes single bytes of
-// it: what comes of that is an error, or a state that can be encoded again.
+// TestThawRefuses truncates a snapshot at every byte and corrupts single bytes. Thaw must return either an error or a
+// state that can be encoded again.
 func TestThawRefuses(t *testing.T) {
 	encoded := someState(t).Freeze().AppendTo(nil)
 	for n := range encoded {
@@ -93,8 +93,7 @@ func TestThawRefuses(t *testing.T) {
 	}
 }
 
-// TestDamage: a damaged topic is inspected and deleted, and nothing else; the
-// others go on.
+// A damaged topic can only be inspected and deleted. Other topics keep working.
 func TestDamage(t *testing.T) {
 	s := someState(t)
 	s.Damage(key("a"))
@@ -126,7 +125,7 @@ func TestDamage(t *testing.T) {
 // TestMemory limits the memory of a subscription, and checks that a snapshot does not copy it.
 func TestMemory(t *testing.T) {
 	if testenv.Race {
-		testenv.LeaveTo(t, "test") // the race detector takes memory of its own
+		testenv.LeaveTo(t, "test") // the race detector inflates memory use
 	}
 	const topics, each = 10, 10_000
 	var before, after runtime.MemStats
@@ -159,7 +158,7 @@ func TestMemory(t *testing.T) {
 	}
 }
 
-// The bytes of a released version never change.
+// The snapshot encoding of a released state version must never change.
 func TestEncodingOfVersion1(t *testing.T) {
 	const want = "557aa9d5dccfaa5f55de4dfb92437b07921d0039a916c40e8fb1917db44f59f2"
 	hash := sha256.New()

@@ -7,12 +7,12 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestRulesByVersion: logs of version 1 are replayed by the rules that they were written under.
+// Logs written in state version 1 must be replayed with that version's behavior.
 func TestRulesByVersion(t *testing.T) {
 	for _, want := range []struct {
 		version    uint32
-		sequence   uint64 // of an id that is repeated after a change of scope
-		sameFilter bool   // white space does not count
+		sequence   uint64 // sequence number when a deduplication ID is repeated after a scope change
+		sameFilter bool   // filter policies that differ only in white space are equal
 	}{{1, 2, false}, {2, 1e18 + 1, true}} {
 		s, topic := sns.New(), sns.TopicKey{Account: "000000000000", Name: "t.fifo"}
 		at := sns.Moment{Now: start, Version: want.version, Rules: sns.Rules{DedupWindow: time.Minute}, Outlet: &forgetful{}}

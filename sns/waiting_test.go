@@ -14,8 +14,8 @@ import (
 
 const overshoot = 1000
 
-// consume empties the queues until all fan-outs are finished. It returns the texts by queue, and the
-// most messages that were stored at once.
+// consume drains the queues until all fan-outs are finished. It returns the message texts by queue, and the peak number
+// of stored messages.
 func (b *buses) consume() (texts map[string][]string, most int) {
 	texts = map[string][]string{}
 	for b.settle(); len(b.copies) > 0; b.settle() {
@@ -71,7 +71,7 @@ func TestEventsForOtherTargetsOvertakeThoseThatWait(t *testing.T) {
 	}
 	b.put("bus", targetOf("full", toQueue("full")))
 	b.put("bus", targetOf("other", toQueue("other")))
-	b.quotas = map[string]int{"full": -overshoot} // as after an operator has lowered it
+	b.quotas = map[string]int{"full": -overshoot} // as if an operator had lowered the quota
 	b.must(eventsFor("bus", "full1", "other1", "full2", "full3"))
 	b.settle()
 	b.wantError(sns.OverLimit, eventsFor("bus", "full4"))
@@ -103,7 +103,7 @@ func TestTargetsThatNoLongerMatchDoNotBlockTheirBus(t *testing.T) {
 	b.match = func(source, _ string) target.Match { return target.Match{Matched: source == "other"} }
 	b.quotas["other"] = 2
 	b.must(eventsFor("bus", "second"))
-	b.wantError(sns.OverLimit, eventsFor("bus", "rejected")) // the list of full targets has made room
+	b.wantError(sns.OverLimit, eventsFor("bus", "rejected")) // the bus had space to record "other" as a full target
 	b.wantTexts("other", "first", "second")
 }
 

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// activePlayer is a player in the state version that records activity, at a full minute.
+// activePlayer returns a player at state version 4, which records queue activity. Its clock is on a minute boundary.
 func activePlayer(t *testing.T) *player {
 	t.Helper()
 	p := newPlayer(t)
@@ -24,7 +24,7 @@ func (p *player) described(name string) *sqs.QueueDescription {
 	return &d
 }
 
-// restore goes on from a snapshot of the version in force.
+// restore replaces the state with one restored from its snapshot, in the active state version.
 func (p *player) restore() {
 	p.t.Helper()
 	var data []byte
@@ -35,7 +35,7 @@ func (p *player) restore() {
 	}
 }
 
-// witness works out the activity of a queue by looking at every message all the time.
+// witness computes a queue's expected activity statistics by inspecting every message at every step.
 type witness struct {
 	*player
 	*rand.Rand
@@ -44,7 +44,7 @@ type witness struct {
 	receipts []sqs.Receipt
 }
 
-// wait lets time pass, and counts the messages that come out of flight meanwhile.
+// wait advances the clock by ms, and counts the visibility timeouts that expire in that time.
 func (w *witness) wait(ms int) {
 	inFlight := func() (n uint64) {
 		for m := range w.state.PeekAll(key(w.name), w.at.Now) {
@@ -57,7 +57,7 @@ func (w *witness) wait(ms int) {
 	w.want.LapsedLeases += before - inFlight()
 }
 
-// receipt returns a recent one, and counts it if it is outdated.
+// receipt returns a random recent receipt, and increments *outdated if that receipt is stale.
 func (w *witness) receipt(outdated *uint64) sqs.Receipt {
 	r := w.receipts[max(0, len(w.receipts)-1-w.IntN(12))]
 	for m := range w.state.PeekAll(key(w.name), w.at.Now) {
@@ -97,7 +97,7 @@ func TestActivityAgainstAWalk(t *testing.T) {
 			w.want.Since = w.at.Now
 			for i := range 5000 {
 				w.act()
-				w.wait([]int{0, 0, 1, 500, 1001}[w.IntN(5)]) // a lease of a second ends after 1,002 ms
+				w.wait([]int{0, 0, 1, 500, 1001}[w.IntN(5)]) // a 1 s visibility timeout expires after 1,002 ms
 				got := w.described(name).Activity
 				got.Processing, got.Rates = sqs.ProcessingTime{}, sqs.Rates{}
 				if got != w.want {
@@ -122,8 +122,8 @@ func TestExpiredTimeoutsOutliveTheirMessages(t *testing.T) {
 	}
 }
 
-// Before version 4 a queue tells what follows from its messages, and records nothing: a replica
-// that was restored meanwhile would lack it.
+// Before state version 4, a queue reports only statistics derived from its messages. It must not record activity,
+// because a replica restored from a snapshot would lack it.
 func TestFiguresOverAnUpgrade(t *testing.T) {
 	for version := uint32(1); version < 4; version++ {
 		p := newPlayer(t)
@@ -170,9 +170,9 @@ func TestFrozenActivityStays(t *testing.T) {
 func TestRates(t *testing.T) {
 	p := activePlayer(t)
 	for _, phase := range []struct {
-		seconds, sent, done int // the last two in each second
+		seconds, sent, done int // sent and done are messages per second
 		want                sqs.Rates
-		drain               time.Duration // 0: never
+		drain               time.Duration // expected time to drain the queue; 0 for never
 	}{
 		{10, 100, 80, sqs.Rates{Over: seconds(10), Sent: 1000, Received: 800, Deleted: 800, Growth: 200}, 0},
 		{80, 100, 80, sqs.Rates{Over: seconds(30), Sent: 3000, Received: 2400, Deleted: 2400, Growth: 600}, 0},
@@ -203,7 +203,7 @@ func TestRates(t *testing.T) {
 	}
 }
 
-// Messages also come into a queue at which no command is aimed.
+// Growth must include messages that arrive as topic copies or by moves, for which no command targets the queue.
 func TestGrowthByCopiesAndMoves(t *testing.T) {
 	p := activePlayer(t)
 	p.deadLetterQueue(30, "source")
@@ -219,7 +219,7 @@ func TestGrowthByCopiesAndMoves(t *testing.T) {
 	check("dlq", -30)
 	check("source", 30)
 	p.at.Now += 60_000
-	for range 6 { // the second receive of a message moves it
+	for range 6 { // a message's second receive dead-letters it
 		p.do(sqs.ReceiveMessage{Queue: key("source"), MaxMessages: 10})
 	}
 	check("dlq", 30)
@@ -229,7 +229,7 @@ func TestGrowthByCopiesAndMoves(t *testing.T) {
 	check("q", 1)
 }
 
-// process lets a consumer take so long for one message, without moving the clock.
+// process records a processing time of took by deleting with a backdated receipt. The clock does not advance.
 func (p *player) process(took time.Duration) {
 	p.t.Helper()
 	p.remove(sqs.Receipt{Incarnation: 1, Sequence: 1, ReceiveNumber: 1, ReceivedAt: p.at.Now.Add(-took)})

@@ -89,8 +89,7 @@ func TestCanonicalValue(t *testing.T) {
 	}
 }
 
-// TestCanonicalValueUnknown: neither what cannot be set nor a document has a
-// canonical value.
+// CanonicalValue must reject unknown attributes, read-only attributes and JSON documents such as Policy.
 func TestCanonicalValueUnknown(t *testing.T) {
 	for _, name := range []sqs.AttributeName{"Foobar", "QueueArn", sqs.Policy} {
 		if got, err := sqs.CanonicalValue(name, "1"); got != "" || err == nil || words.SQS(err) != "Unknown Attribute "+string(name)+"." {

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// One row is all that an attribute needs. Here that of DelaySeconds is one that
-// version 3 brings.
+// A new attribute must need only a row in attributeRules. This test pretends that state version 3 introduces
+// DelaySeconds.
 func TestAttributeOfALaterVersion(t *testing.T) {
 	all := attributeRules
 	t.Cleanup(func() { attributeRules = all })
@@ -16,7 +16,7 @@ func TestAttributeOfALaterVersion(t *testing.T) {
 	later.since, later.initial = 3, "7"
 	key, given := QueueKey{Name: "q"}, []Attribute{{Name: later.name, Value: "9"}}
 
-	// play returns the refusals and the snapshot of a program that has these rules.
+	// play returns the errors and the snapshot that a release with the given attribute rules produces.
 	play := func(rules []attributeRule, version uint32) (refusals []*Error, snapshot []byte) {
 		attributeRules = rules
 		s := New()

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// benchPlayer is a player for benchmarks: it fails by panic.
+// benchPlayer returns a player for benchmarks. It has no testing.TB, so a failure panics.
 func benchPlayer(b *testing.B) *player {
 	b.Helper()
 	p := &player{t: nil, state: sqs.New(), at: sqs.Moment{Now: scriptStart, NextBody: 1, Version: 4}}
@@ -50,8 +50,7 @@ func BenchmarkSend(b *testing.B) {
 	}
 }
 
-// BenchmarkCycle sends, receives and deletes one message, beside as many in
-// flight, and in a queue with as many waiting, as its name says.
+// BenchmarkCycle sends, receives and deletes one message, with varying numbers of other messages waiting and in flight.
 func BenchmarkCycle(b *testing.B) {
 	for _, bench := range []struct {
 		name              string
@@ -73,8 +72,7 @@ func BenchmarkCycle(b *testing.B) {
 	}
 }
 
-// BenchmarkRandomDelete deletes one in the middle of so many in flight, and
-// receives another.
+// BenchmarkRandomDelete deletes an arbitrary one of 100,000 in-flight messages, and receives another.
 func BenchmarkRandomDelete(b *testing.B) {
 	const inFlight = 100_000
 	p := benchPlayer(b)
@@ -128,8 +126,7 @@ func BenchmarkMillion(b *testing.B) {
 	})
 }
 
-// BenchmarkGroups freezes, and receives from, a million messages of a hundred
-// thousand groups.
+// BenchmarkGroups measures Freeze and receives with a million messages in 100,000 groups.
 func BenchmarkGroups(b *testing.B) {
 	const groups = 100_000
 	p := benchPlayer(b)
@@ -157,7 +154,7 @@ func BenchmarkGroups(b *testing.B) {
 	})
 }
 
-// BenchmarkTenThousandQueues freezes and counts what is mostly small.
+// BenchmarkTenThousandQueues measures freezing and counting the messages of many small queues.
 func BenchmarkTenThousandQueues(b *testing.B) {
 	p := benchPlayer(b)
 	for i := range 10_000 {
@@ -177,7 +174,7 @@ func BenchmarkTenThousandQueues(b *testing.B) {
 	})
 }
 
-// BenchmarkMoveTask moves messages to and fro; an operation is one message.
+// BenchmarkMoveTask moves messages back and forth between two queues. One operation is one message.
 func BenchmarkMoveTask(b *testing.B) {
 	s, at := sqs.New(), sqs.Moment{Now: scriptStart, NextBody: 1}
 	do := func(c sqs.Command) {
@@ -230,8 +227,7 @@ func BenchmarkMessages(b *testing.B) {
 	}
 }
 
-// BenchmarkCreateQueue creates queues up to a number, each before all others in the order of
-// names, which is the worst case for the directory.
+// BenchmarkCreateQueue creates queues in descending name order, the worst case for the sorted list of queues.
 func BenchmarkCreateQueue(b *testing.B) {
 	for _, queues := range []int{10_000, 100_000} {
 		b.Run("queues="+strconv.Itoa(queues), func(b *testing.B) {

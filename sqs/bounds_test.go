@@ -17,8 +17,8 @@ func (p *player) liveBodies() (n uint64) {
 	return n
 }
 
-// TestExpiryIsBounded lets thousands of received messages expire at once. They
-// are not counted and not received from then on, but dropped a thousand at a time.
+// TestExpiryIsBounded expires thousands of received messages at once. They immediately stop being counted or received,
+// but are dropped at most 1,000 at a time.
 func TestExpiryIsBounded(t *testing.T) {
 	p := newPlayer(t)
 	p.send(2500)
@@ -31,7 +31,7 @@ func TestExpiryIsBounded(t *testing.T) {
 	if got := p.receive(10, 0); len(got) != 0 {
 		t.Errorf("received %v", got)
 	}
-	for _, want := range []uint64{1500, 501, 0} { // a pulse takes a step for the queue
+	for _, want := range []uint64{1500, 501, 0} { // a tick spends one of its 1,000 steps on the queue itself
 		if got := p.liveBodies(); got != want {
 			t.Errorf("got %d messages left, want %d", got, want)
 		}
@@ -42,8 +42,8 @@ func TestExpiryIsBounded(t *testing.T) {
 	}
 }
 
-// TestAgeBehindPoison: however many messages were received three times, the age is
-// that of the oldest other one, in flight or not.
+// The age of the oldest message ignores poison messages (received three times), however many there are. It includes
+// messages in flight.
 func TestAgeBehindPoison(t *testing.T) {
 	const poison = 1500
 	p := newPlayer(t)
@@ -71,14 +71,13 @@ func TestAgeBehindPoison(t *testing.T) {
 	}
 }
 
-// TestExpiredIsNeverReceived lets more expire than one receive may drop, wherever
-// it lies. The receive leaves the rest alone and finds what was sent later, if
-// that is not behind it.
+// TestExpiredIsNeverReceived expires more messages than one receive can drop, in each part of the index. The receive
+// must return none of them, but must find a newer message unless it is queued behind them.
 func TestExpiredIsNeverReceived(t *testing.T) {
 	for _, test := range []struct {
 		name   string
 		fill   func(p *player)
-		behind int // messages found behind the expired
+		behind int // messages that the receive should find after the expired ones
 	}{
 		{"never received, by groups", func(p *player) {
 			for i := range 1500 {
@@ -89,7 +88,7 @@ func TestExpiredIsNeverReceived(t *testing.T) {
 			p.send(1500)
 			p.receive(1500, time.Second)
 			p.at.Now = p.at.Now.Add(time.Minute)
-			p.receive(20, 0) // ends a thousand leases each
+			p.receive(20, 0) // each receive processes 1,000 expired visibility timeouts
 		}, 1},
 		{"received three times", func(p *player) {
 			p.send(1500)
@@ -114,11 +113,11 @@ func TestExpiredIsNeverReceived(t *testing.T) {
 	}
 }
 
-// TestExpiresToTheMillisecond: a receive that cannot drop all that expires in this
-// millisecond takes none of the rest, wherever it lies.
+// A receive that cannot drop all messages expiring in the current millisecond must not return any of the rest,
+// whichever part of the index holds them.
 func TestExpiresToTheMillisecond(t *testing.T) {
 	for name, fill := range map[string]func(p *player){
-		"never received": func(p *player) { // in lists of their own
+		"never received": func(p *player) { // each copy has its own receiver, and so its own list
 			p.at.Now++
 			for i := range 1500 {
 				c := sqs.Copy{Receiver: [16]byte{byte(i), byte(i >> 8)}, Shape: 1}
@@ -131,7 +130,7 @@ func TestExpiresToTheMillisecond(t *testing.T) {
 			p.flood(1500, 1500)
 			p.receive(1500, time.Second)
 			p.at.Now = p.at.Now.Add(time.Minute)
-			p.receive(20, 0) // ends a thousand leases each
+			p.receive(20, 0) // each receive processes 1,000 expired visibility timeouts
 		},
 		"received three times": func(p *player) {
 			p.flood(1500, 1500)
@@ -152,8 +151,7 @@ func TestExpiresToTheMillisecond(t *testing.T) {
 	}
 }
 
-// TestExpiredMakeRoom: messages in flight that have expired leave room for others at
-// once, however many there are.
+// Expired in-flight messages immediately stop counting toward the in-flight limit, however many there are.
 func TestExpiredMakeRoom(t *testing.T) {
 	p := newPlayer(t)
 	p.do(sqs.SetQueueAttributes{Queue: key("q"), Attributes: []sqs.Attribute{attribute(t, sqs.MessageRetentionPeriod, "60")}})
@@ -168,7 +166,7 @@ func TestExpiredMakeRoom(t *testing.T) {
 	}
 }
 
-// minutePlayer has a FIFO queue whose messages expire after a minute.
+// minutePlayer returns a player with a FIFO queue whose retention period is one minute.
 func minutePlayer(t *testing.T) *player {
 	t.Helper()
 	p := fifoPlayer(t)
@@ -177,8 +175,8 @@ func minutePlayer(t *testing.T) *player {
 	return p
 }
 
-// TestExpiredAttemptIsNotRepeated repeats a receive whose messages have expired behind
-// more than one receive may drop.
+// TestExpiredAttemptIsNotRepeated retries a receive attempt whose messages have expired, but are queued behind more
+// expired messages than one receive can drop.
 func TestExpiredAttemptIsNotRepeated(t *testing.T) {
 	p := minutePlayer(t)
 	for i := range 1010 {
@@ -197,8 +195,8 @@ func TestExpiredAttemptIsNotRepeated(t *testing.T) {
 	}
 }
 
-// TestDeletedExpiredIsGone deletes messages of a FIFO queue that have expired and were
-// not dropped yet: a longer retention must not bring them back.
+// TestDeletedExpiredIsGone deletes FIFO messages that have expired but are not dropped yet. Raising the retention
+// period must not bring them back.
 func TestDeletedExpiredIsGone(t *testing.T) {
 	p := minutePlayer(t)
 	p.sendFIFO("g")
@@ -210,8 +208,8 @@ func TestDeletedExpiredIsGone(t *testing.T) {
 	}
 }
 
-// TestDeletedExpiredTellsWaiters deletes an expired message for whose sake its group
-// counted as available. Whoever waits must hear when the next one of the group is.
+// TestDeletedExpiredTellsWaiters deletes an expired message that made its group count as available. Long polls must be
+// notified, so that they learn when the group's next message becomes available.
 func TestDeletedExpiredTellsWaiters(t *testing.T) {
 	p := minutePlayer(t)
 	p.sendFIFO("g")
@@ -232,8 +230,7 @@ func TestDeletedExpiredTellsWaiters(t *testing.T) {
 	}
 }
 
-// TestRunsExpireAtOnce drops any number of never-received messages of one list in
-// one step.
+// Any number of never-received messages in one list must expire in a single step.
 func TestRunsExpireAtOnce(t *testing.T) {
 	p := newPlayer(t)
 	p.send(20_000)
@@ -249,8 +246,8 @@ func TestRunsExpireAtOnce(t *testing.T) {
 	}
 }
 
-// TestVisibilityTimeoutsEndInSteps ends thousands of leases at once. All messages count as
-// visible, although one receive makes only a thousand of them ready.
+// TestVisibilityTimeoutsEndInSteps expires thousands of visibility timeouts at once. All messages must count as
+// visible, although one receive processes only 1,000 of the timeouts.
 func TestVisibilityTimeoutsEndInSteps(t *testing.T) {
 	p := newPlayer(t)
 	p.send(2500)
@@ -271,8 +268,7 @@ func TestVisibilityTimeoutsEndInSteps(t *testing.T) {
 	}
 }
 
-// TestTagLimit allows fifty tags after the call, and changes none when there
-// would be more (SQS API reference, TagQueue).
+// A queue can have at most 50 tags. A call that would exceed the limit changes no tag (SQS API reference, TagQueue).
 func TestTagLimit(t *testing.T) {
 	tags := func(from, n int) (all []sqs.Tag) {
 		for i := range n {
@@ -292,7 +288,7 @@ func TestTagLimit(t *testing.T) {
 			t.Errorf("%T: got %v, want %q", c, err, want)
 		}
 	}
-	p.do(sqs.TagQueue{Queue: key("q"), Tags: tags(48, 2)}) // one is there already
+	p.do(sqs.TagQueue{Queue: key("q"), Tags: tags(48, 2)}) // one of the two tags already exists
 	if got := p.do(sqs.ListQueueTags{Queue: key("q")}).(sqs.ListQueueTagsResult); len(got.Tags) != 50 {
 		t.Errorf("got %d tags, want 50", len(got.Tags))
 	}

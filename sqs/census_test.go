@@ -16,7 +16,7 @@ func TestDescribeNamesTenLockedGroups(t *testing.T) {
 	var want []sqs.LockedGroup
 	for i := range 12 {
 		p.at.Now++
-		p.receiveFIFO(1, seconds(100-i)) // the oldest lock ends last
+		p.receiveFIFO(1, seconds(100-i)) // the group locked first is unlocked last
 		want = append(want, sqs.LockedGroup{Name: strconv.Itoa(i), Since: p.at.Now, Receives: 1, InFlight: 1, Waiting: 2})
 	}
 	if got := p.described("q.fifo"); got.LockedGroups != 12 || !slices.Equal(got.Locked, want[:10]) {
@@ -39,8 +39,8 @@ func TestDescribeNamesTenNoisyGroups(t *testing.T) {
 	}
 }
 
-// BenchmarkFigures shows that figures take no walk over messages. Beside 10,000 queues there is a
-// FIFO queue of which every group is locked by poison; half the leases ran out after the last command.
+// BenchmarkFigures shows that statistics do not scan messages. It uses 10,000 small queues and a FIFO queue whose
+// groups are all locked by poison messages. Half of their visibility timeouts expired after the last command.
 func BenchmarkFigures(b *testing.B) {
 	for _, groups := range []int{1000, 1_000_000} {
 		p := fifoPlayer(b)

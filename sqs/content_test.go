@@ -33,8 +33,7 @@ func TestContentRoundTrip(t *testing.T) {
 	}
 }
 
-// A record cut anywhere in its head is refused, and none makes the reader run
-// past its end.
+// ParseContent must reject a record truncated anywhere before its body, and never read past the end.
 func TestParseContentRefuses(t *testing.T) {
 	c := contents()[1]
 	record := sqs.AppendContent(nil, &c)

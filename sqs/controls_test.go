@@ -15,8 +15,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// controlCommand is a command of a script: control QUEUE [timeout=D] with lines of
-// [PREFIX:]HANDLE, park QUEUE group=G, unpark QUEUE [group=G] [head=dead-letter|delete].
+// controlCommand parses these script commands: "control QUEUE [timeout=D]" with input lines of [PREFIX:]HANDLE, "park
+// QUEUE group=G", and "unpark QUEUE [group=G] [head=dead-letter|delete]".
 func (s *script) controlCommand(t *testing.T, d *datadriven.TestData, q sqs.QueueKey) sqs.Command {
 	t.Helper()
 	var group, head string
@@ -48,12 +48,12 @@ func (s *script) controlCommand(t *testing.T, d *datadriven.TestData, q sqs.Queu
 func TestPausedUntilValues(t *testing.T) {
 	for text, want := range map[string]string{
 		"0": "0", "forever": "forever", "01800000000": "1800000000",
-		"1000000000":                "1000000000", // the past
+		"1000000000":                "1000000000", // a time in the past is valid
 		"2027-01-15T08:00:00Z":      "1800000000",
 		"2027-01-15T09:00:00+01:00": "1800000000",
 		"2027-01-15T08:00:00.250Z":  "1800000000",
-		"1800000000000":             "", // milliseconds
-		"600":                       "", // a duration
+		"1800000000000":             "", // invalid: milliseconds instead of seconds
+		"600":                       "", // invalid: a duration instead of a time
 		"4294967295":                "",
 		"1969-01-01T00:00:00Z":      "",
 		"2027-01-15T08:00:00":       "",
@@ -157,7 +157,7 @@ func TestMemoryOfDeferredMessages(t *testing.T) {
 	heapAfter := func(action sqs.MessageAction) (changes, deletes int64) {
 		before, p := heapBytes(), newPlayer(t)
 		p.send(messages + 10)
-		p.receive(10, time.Hour) // these stay, so that the records are not all freed at once
+		p.receive(10, time.Hour) // these stay in flight, so that the records are not all freed at once
 		receipts := p.receive(messages, time.Hour)
 		p.control(action, time.Hour, receipts...)
 		changes = heapBytes() - before
@@ -174,13 +174,13 @@ func TestMemoryOfDeferredMessages(t *testing.T) {
 	}
 }
 
-// A consumer is throttled for ten minutes while 15 messages a second arrive, and retries each
-// after a minute. The queue allows five receives.
+// A consumer is throttled for ten minutes while 15 messages per second arrive. It retries each message after a minute,
+// and the queue's maxReceiveCount is 5.
 func TestThrottledConsumer(t *testing.T) {
 	for name, test := range map[string]struct {
 		action      sqs.MessageAction
 		pause       bool
-		least, most uint64 // dead letters
+		least, most uint64 // expected range of the dead-letter count
 	}{
 		"visibility changes": {sqs.ActionChangeVisibility, false, 5_300, 5_400},
 		"deferrals":          {sqs.ActionDefer, false, 0, 0},
@@ -243,7 +243,7 @@ func TestUnparkingRemovesOnlyTheHeadAtWhichTheGroupWasParked(t *testing.T) {
 			p.sendFIFO("a")
 			removeHead(p, head)
 			p.restore()
-			p.do(sqs.ParkGroup{Queue: q, GroupID: "a"}) // changes nothing
+			p.do(sqs.ParkGroup{Queue: q, GroupID: "a"}) // parking an already parked group changes nothing
 			p.do(unpark)
 			if got := p.receiveFIFO(10, time.Hour); len(got) != 1 || got[0].Receipt.Sequence != 2 {
 				t.Errorf("head %s, %+v: received %+v, want the second message", name, unpark, got)

@@ -7,9 +7,8 @@ import (
 	"time"
 )
 
-// TestDamage breaks the index of a queue in several ways. After Damage it must
-// count, freeze and thaw without a panic, and hold the messages that could be
-// saved.
+// TestDamage corrupts a queue's index in several ways. After Damage rebuilds it, counting, Freeze and Thaw must not
+// panic, and the queue must keep the recoverable messages.
 func TestDamage(t *testing.T) {
 	for _, test := range []struct {
 		name                       string
@@ -55,8 +54,8 @@ func TestDamage(t *testing.T) {
 	}
 }
 
-// TestTickPanic: the queue at which a pulse panics is known, and once it is damaged
-// the pulses go on with the others.
+// After a panic in a tick, the state identifies the queue at fault. Once that queue is marked damaged, ticks continue
+// with the other queues.
 func TestTickPanic(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
@@ -99,8 +98,8 @@ func TestTickPanic(t *testing.T) {
 	}
 }
 
-// damageable is a state with a queue of ten messages in flight, ten of the same
-// run visible, ten more by turns with ten of a group, and ten delayed.
+// damageable returns a state whose queue has ten messages in flight, ten visible messages of the same run, ten more
+// interleaved with ten that have a group, and ten delayed.
 func damageable(t *testing.T) (*State, Moment) {
 	t.Helper()
 	s, at := New(), Moment{Now: 1000, NextBody: 1}

@@ -12,15 +12,14 @@ import (
 
 var dedupIDs = flag.Int("dedup.ids", 0, "deduplication ids that TestDedupFlood sends; 0 for the default of the tier")
 
-// TestDedupFlood holds deduplication ids to the memory that one may
-// take, and a snapshot to sharing them, not copying. The messages are deleted at once. All
-// ids are forgotten in the end.
+// TestDedupFlood checks the memory per deduplication ID, that a snapshot shares the IDs instead of copying them, and
+// that all IDs eventually expire. The messages themselves are deleted immediately.
 func TestDedupFlood(t *testing.T) {
 	ids := cmp.Or(*dedupIDs, testenv.Size(t, 100_000, 300_000, 300_000))
 	p := fifoPlayer(t)
 	p.t = t
 	before := heapBytes()
-	every := max(1, ids*1000/300_000/1000) // of the ids a millisecond, over five minutes
+	every := max(1, ids*1000/300_000/1000) // IDs per millisecond, to spread them over five minutes
 	for i := range ids {
 		if i%every == 0 && p.at.Now < scriptStart+299_000 {
 			p.at.Now++
@@ -54,8 +53,7 @@ func TestDedupFlood(t *testing.T) {
 	}
 }
 
-// A window of V ends V, a thousandth of it and a millisecond after the send, to the
-// millisecond.
+// A deduplication window of length V ends exactly V + V/1000 + 1 ms after the send.
 func TestDedupWindowEnds(t *testing.T) {
 	for after, want := range map[sqs.Time]uint64{300_300: 1, 300_301: 2} {
 		p := fifoPlayer(t)

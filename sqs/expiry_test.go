@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// TestDelaysEndInTicks lets the delays of thousands of groups end at once, of which
-// nothing is received. Pulses take note of it, a thousand at a time, so that few are
-// left to be looked at one by one by whoever counts.
+// TestDelaysEndInTicks ends the delays of thousands of groups at once, without any receive. Ticks must process them,
+// 1,000 at a time, so that counting messages has few lists left to visit individually.
 func TestDelaysEndInTicks(t *testing.T) {
 	s, at, q := New(), Moment{Now: 1000, NextBody: 1}, QueueKey{Name: "q"}
 	do := func(c Command) Result {

@@ -12,21 +12,19 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestFairQueueDwell plays 20 quiet tenants and one that sends a hundred times
-// what each of them does, to consumers that take 50 ms a message, in virtual
-// time. The messages of the quiet ones must not wait for the noisy one: of the
-// time from send to receive, p95 is at most 1.5 times what it is without the
-// noisy tenant, and the mean time until one of the consumers comes free.
+// TestFairQueueDwell simulates, in virtual time, 20 quiet tenants and a noisy tenant that sends 100 times as much as
+// each of them. Consumers take 50 ms per message. The quiet tenants' p95 time from send to receive must be at most 1.5
+// times its value without the noisy tenant, plus the mean wait for a free consumer.
 func TestFairQueueDwell(t *testing.T) {
 	if testenv.Race {
-		testenv.LeaveTo(t, "test") // one goroutine, so the race detector only slows it down
+		testenv.LeaveTo(t, "test") // the test is single-threaded, so the race detector only slows it down
 	}
 	for _, test := range []struct {
 		consumers int
-		load      int  // per mille of the consumers' time that the quiet tenants need
-		random    bool // they send at random, else evenly
+		load      int  // the quiet tenants' share of consumer capacity, in thousandths
+		random    bool // quiet tenants send at random times instead of evenly
 		length    time.Duration
-		settle    time.Duration // at the beginning, which does not count
+		settle    time.Duration // warm-up period excluded from the measurement
 	}{
 		{64, 500, false, 10 * time.Second, 0},
 		{8, 500, false, 20 * time.Second, 0},
@@ -35,7 +33,7 @@ func TestFairQueueDwell(t *testing.T) {
 		{8, 900, true, 2 * time.Minute, 0},
 	} {
 		if test.consumers > 8 && !testenv.All(t) {
-			continue // eight times the messages
+			continue // too slow: these cases have eight times as many messages
 		}
 		t.Run(fmt.Sprintf("%d consumers, load %d, random %t", test.consumers, test.load, test.random), func(t *testing.T) {
 			sim := func(noise int, groups bool) time.Duration {
@@ -61,24 +59,24 @@ const (
 	quietTenants = 20
 )
 
-// simulation is a queue with senders and consumers.
+// simulation is a discrete-event simulation of a queue with senders and consumers.
 type simulation struct {
 	*player
-	random bool          // quiet tenants send at random
-	groups bool          // messages tell their tenants
-	settle time.Duration // messages before do not count
+	random bool          // quiet tenants send at random times
+	groups bool          // messages carry their tenant as the group ID
+	settle time.Duration // warm-up period excluded from the measurement
 	clock  time.Duration
 	events eventHeap
-	pushed int                      // events
-	idle   int                      // consumers
-	sentAt map[uint64]time.Duration // by body, of quiet tenants
+	pushed int                      // number of events pushed so far
+	idle   int                      // number of idle consumers
+	sentAt map[uint64]time.Duration // send times of quiet tenants' messages, by body number
 	waits  []time.Duration
 }
 
-// simEvent is a send of a tenant, or the end of a consumer's work.
+// simEvent is either a tenant's send or a consumer finishing its work.
 type simEvent struct {
 	at     time.Duration
-	order  int // of events at one time
+	order  int // breaks ties between simultaneous events
 	tenant *simTenant
 	done   []sqs.Receipt
 }
@@ -112,7 +110,7 @@ func (s *simulation) push(e simEvent) {
 	heap.Push(&s.events, e)
 }
 
-// run lets time pass and returns p95 of the quiet messages' waits.
+// run simulates the given duration and returns the p95 wait of the quiet tenants' messages.
 func (s *simulation) run(length time.Duration) time.Duration {
 	for s.events[0].at < length {
 		e := heap.Pop(&s.events).(simEvent)

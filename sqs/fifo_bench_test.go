@@ -10,8 +10,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// fifoPlayer is a player with the queue q.fifo, and with ids that are known for
-// five minutes.
+// fifoPlayer returns a player with the queue q.fifo and a five-minute deduplication window.
 func fifoPlayer(tb testing.TB) *player {
 	tb.Helper()
 	p := &player{state: sqs.New(), at: sqs.Moment{Now: scriptStart, NextBody: 1, Version: 4, Rules: sqs.Rules{DedupWindow: 5 * time.Minute}}}
@@ -21,7 +20,7 @@ func fifoPlayer(tb testing.TB) *player {
 	return p
 }
 
-// sendFIFO sends one message with a new id to a group.
+// sendFIFO sends one message with a new deduplication ID to a group.
 func (p *player) sendFIFO(group string) {
 	c := sqs.SendMessageBatch{Queue: key("q.fifo"), Entries: []sqs.SendEntry{{
 		Size: 1024, Delay: sqs.QueueDefault, GroupID: group, DeduplicationID: strconv.FormatUint(p.at.NextBody, 10),
@@ -43,8 +42,7 @@ func (p *player) deleteFIFO(messages []sqs.Received) {
 	_, _, _ = p.state.Apply(p.at, c)
 }
 
-// BenchmarkFIFOSend sends without pause, so that ids are forgotten as fast as
-// they come once the window is full.
+// BenchmarkFIFOSend sends continuously. Once the window is full, deduplication IDs expire as fast as they are added.
 func BenchmarkFIFOSend(b *testing.B) {
 	p := fifoPlayer(b)
 	b.ReportAllocs()
@@ -56,8 +54,7 @@ func BenchmarkFIFOSend(b *testing.B) {
 	}
 }
 
-// BenchmarkFIFOCycle receives and deletes messages, and sends as many: one by
-// one, or by ten as far as the groups have them.
+// BenchmarkFIFOCycle receives, deletes and replaces messages, either singly or in batches of up to ten.
 func BenchmarkFIFOCycle(b *testing.B) {
 	for _, bench := range []struct {
 		name            string
@@ -94,7 +91,7 @@ func BenchmarkFIFOCycle(b *testing.B) {
 	}
 }
 
-// BenchmarkFIFOReceive receives what is there and leaves it in flight.
+// BenchmarkFIFOReceive receives the available messages and leaves them in flight.
 func BenchmarkFIFOReceive(b *testing.B) {
 	for _, groups := range []int{100, 100_000} {
 		b.Run(fmt.Sprintf("groups=%d", groups), func(b *testing.B) {

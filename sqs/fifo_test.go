@@ -13,8 +13,8 @@ import (
 
 var fifoKey = QueueKey{Name: "q.fifo"}
 
-// fifoState is a state with a FIFO queue of two groups of eleven messages, the
-// first ten of the first one in flight and known by an attempt id.
+// fifoState returns a state whose FIFO queue has two groups of eleven messages. The first ten messages of the first
+// group are in flight, received with an attempt ID.
 func fifoState(t *testing.T) (*State, Moment) {
 	t.Helper()
 	s, at := New(), Moment{Now: 1000, NextBody: 1, Rules: Rules{DedupWindow: time.Minute}}
@@ -128,7 +128,7 @@ func TestThawRefusesFIFO(t *testing.T) {
 	}
 }
 
-// TestFrozenFIFO encodes a Frozen after the queue has gone on.
+// Later changes to a FIFO queue must not affect the encoding of a Frozen.
 func TestFrozenFIFO(t *testing.T) {
 	s, at := fifoState(t)
 	frozen := s.Freeze()
@@ -150,8 +150,8 @@ func TestFrozenFIFO(t *testing.T) {
 	}
 }
 
-// TestFIFOExpiryIsBounded lets more expire than one command drops. What is left
-// is neither counted nor received, and does not hide what was sent later for good.
+// TestFIFOExpiryIsBounded expires more messages than one command can drop. The remainder must be neither counted nor
+// received, and must not block newer messages permanently.
 func TestFIFOExpiryIsBounded(t *testing.T) {
 	s, at := New(), Moment{Now: 1000, NextBody: 1}
 	do := func(c Command) Result {
@@ -184,8 +184,8 @@ func TestFIFOExpiryIsBounded(t *testing.T) {
 	}
 }
 
-// TestFIFOCountsAtTheMillisecond: a message whose lease ends in the millisecond in
-// which it expires is neither in flight nor visible, though nothing has dropped it.
+// A message whose visibility timeout and retention end in the same millisecond counts as neither in flight nor visible,
+// even before it is dropped.
 func TestFIFOCountsAtTheMillisecond(t *testing.T) {
 	s, at := New(), Moment{Now: 1000, NextBody: 1}
 	expiry := at.Now.Add(time.Minute)
@@ -205,8 +205,7 @@ func TestFIFOCountsAtTheMillisecond(t *testing.T) {
 	}
 }
 
-// TestDeadLetterMovesAreBounded moves a hundred messages in one receive, and the
-// rest in the next one.
+// One receive dead-letters at most 100 messages. The next receive moves the rest.
 func TestDeadLetterMovesAreBounded(t *testing.T) {
 	s, at := New(), Moment{Now: 1000, NextBody: 1}
 	dead := QueueKey{Name: "dead.fifo"}

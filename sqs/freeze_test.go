@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// player applies commands that must succeed, on a clock of its own.
+// player is a test fixture that applies commands to a State with a fake clock, and expects them to succeed.
 type player struct {
 	t     testing.TB
 	state *sqs.State
@@ -38,7 +38,7 @@ func (p *player) do(c sqs.Command) sqs.Result {
 	return r
 }
 
-// send sends n messages, by ten, a millisecond apart.
+// send sends n messages in batches of ten, one millisecond apart.
 func (p *player) send(n int) {
 	p.t.Helper()
 	for range n / 10 {
@@ -65,10 +65,9 @@ func (p *player) remove(receipts ...sqs.Receipt) {
 
 func (p *player) encoding() []byte { return p.state.Freeze().AppendTo(nil) }
 
-// TestFrozenStays shows that nothing that happens to a state changes what was
-// frozen before, nor races with those who read it.
+// Changes to a state must neither affect an earlier Frozen nor race with its readers.
 func TestFrozenStays(t *testing.T) {
-	for _, n := range []int{10, 1500} { // leaves one record, or some pages of them
+	for _, n := range []int{10, 1500} { // leaves one in-flight record, or a larger number spread over pages
 		p := newPlayer(t)
 		p.send(2 * n)
 		receipts := p.receive(n, 30*time.Second)
@@ -100,8 +99,7 @@ func TestFrozenStays(t *testing.T) {
 	}
 }
 
-// TestEncodingForgetsTheWay shows that the encoding does not depend on where in
-// memory the messages came to lie.
+// The encoding must not depend on the memory layout of the messages, which varies with the order of operations.
 func TestEncodingForgetsTheWay(t *testing.T) {
 	way := func(backwards bool) []byte {
 		p := newPlayer(t)
@@ -120,8 +118,8 @@ func TestEncodingForgetsTheWay(t *testing.T) {
 	}
 }
 
-// TestTwins plays large numbers to a state and to what was thawed from it: more
-// than one command may work off, so that what is left over must be the same.
+// TestTwins applies the same commands to a state and to a twin restored from its snapshot. The load exceeds one
+// command's step budget, so the snapshot must also preserve unfinished work.
 func TestTwins(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
@@ -157,14 +155,14 @@ func TestTwins(t *testing.T) {
 	}
 }
 
-// largeCommand sends thirty messages for each that it receives, in many groups
-// and with many delays.
+// largeCommand returns a random command. On average 30 messages are sent per message received, with many different
+// groups and delays.
 func largeCommand(r *rand.Rand) sqs.Command {
 	if r.IntN(4) > 0 {
 		c := sqs.SendMessageBatch{Queue: key("q")}
 		for range 10 {
 			c.Entries = append(c.Entries, sqs.SendEntry{
-				Delay: time.Duration(r.IntN(100)) * time.Second, GroupID: fmt.Sprint(r.IntN(500) * r.IntN(2)), // 0 is noisy
+				Delay: time.Duration(r.IntN(100)) * time.Second, GroupID: fmt.Sprint(r.IntN(500) * r.IntN(2)), // group "0" is the noisy tenant
 			})
 		}
 		return c
@@ -173,8 +171,8 @@ func largeCommand(r *rand.Rand) sqs.Command {
 	return sqs.ReceiveMessage{Queue: key(name), MaxMessages: 10, VisibilityTimeout: time.Duration(r.IntN(60)) * time.Second}
 }
 
-// FuzzThaw feeds Thaw with anything. What it accepts must be a state: encode to
-// one and the same text, and take any command without a panic.
+// FuzzThaw passes arbitrary input to Thaw. An accepted state must have a stable encoding, and handle any command
+// without a panic.
 func FuzzThaw(f *testing.F) {
 	for _, data := range thawSeeds() {
 		f.Add(data)
@@ -207,7 +205,7 @@ func thawSeeds() [][]byte {
 	return seeds
 }
 
-// useThawed asks everything of a state, and then changes all that is in it.
+// useThawed calls every query on a restored state, and then modifies everything in it.
 func useThawed(t *testing.T, s *sqs.State) {
 	t.Helper()
 	due, _ := s.NextTick()
@@ -241,8 +239,7 @@ func useThawed(t *testing.T, s *sqs.State) {
 	thaw(t, s)
 }
 
-// TestEncodeInParts: the parts are small, and together what AppendTo gives, however
-// often they are asked for.
+// Encode must emit small parts that concatenate to the result of AppendTo, on every call.
 func TestEncodeInParts(t *testing.T) {
 	for name, fill := range map[string]func(p *player){
 		"runs":    func(p *player) { p.flood(50_000, 1) },
@@ -277,8 +274,7 @@ func TestEncodeInParts(t *testing.T) {
 	}
 }
 
-// TestBodiesOfCopies: the numbers of a list of copies fall when an old content is
-// delivered once more, and may come again.
+// Body numbers in a list of copies can decrease or repeat, because an old publish can be delivered again.
 func TestBodiesOfCopies(t *testing.T) {
 	p := newPlayer(t)
 	for _, body := range []uint64{9, 4, 5, 2, 20, 20, 3} {

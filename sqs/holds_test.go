@@ -7,8 +7,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestHolds: a receipt holds its message until the lease ends, or until
-// anything else happens to the message.
+// A receipt stays valid for its message until the visibility timeout expires or the message changes in any other way.
 func TestHolds(t *testing.T) {
 	type world struct {
 		s  *sqs.State

@@ -11,9 +11,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestLateWork plays random commands to a state that may do so little in each that
-// there is always work left over, and to its thawed twin. Nobody may notice: what is
-// counted is exact, and only what is visible is received.
+// TestLateWork applies random commands to a state and its restored twin, with so small a step budget that work is
+// always left unfinished. That must not be observable: counts are exact, and only visible messages are received.
 func TestLateWork(t *testing.T) {
 	for _, steps := range []int{1, 3, 7} {
 		t.Run(fmt.Sprint(steps), func(t *testing.T) {
@@ -27,7 +26,7 @@ func TestLateWork(t *testing.T) {
 	}
 }
 
-// lateWork is a standard and a FIFO queue whose commands leave work over.
+// lateWork is a fixture with a standard and a FIFO queue whose commands leave work unfinished.
 type lateWork struct {
 	*player
 	*rand.Rand
@@ -35,7 +34,7 @@ type lateWork struct {
 	twin      *sqs.State
 	retention [2]time.Duration
 	receipts  [2][]sqs.Receipt
-	deleted   map[sqs.Receipt]bool // but for the number and the time of the receive
+	deleted   map[sqs.Receipt]bool // keys omit ReceiveNumber and ReceivedAt
 }
 
 var lateQueues = [2]sqs.QueueKey{key("q"), key("q.fifo")}
@@ -50,7 +49,7 @@ func newLateWork(t *testing.T, steps int) *lateWork {
 	return l
 }
 
-// change goes on with what was thawed.
+// change continues with a state restored from a snapshot, and makes the previous state the twin.
 func (l *lateWork) change() {
 	l.state, l.twin = thaw(l.t, l.state), l.state
 	l.state.SetSteps(l.steps)
@@ -98,7 +97,7 @@ func received(result sqs.Result) []sqs.Received {
 	return r.Messages
 }
 
-// note takes note of what a command has done.
+// note records a command's effect in the test's expectations.
 func (l *lateWork) note(i int, c sqs.Command, result sqs.Result) {
 	switch c := c.(type) {
 	case sqs.SetQueueAttributes:
@@ -150,10 +149,10 @@ func (l *lateWork) peek(i int) map[uint64]sqs.Peeked {
 	return all
 }
 
-// compareCounts counts one by one.
+// compareCounts compares the reported message counts with a count of the individual messages.
 func (l *lateWork) compareCounts() string {
 	for i, c := range l.state.Census(l.at.Now) {
-		var n [4]int // by state
+		var n [4]int // message counts by MessageState
 		for _, m := range l.peek(i) {
 			n[m.State]++
 			if m.SentAt.Add(l.retention[i]) <= l.at.Now {

@@ -8,14 +8,14 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// removals are the commands after which a queue loses all its messages.
+// removals lists the commands that make a queue lose all its messages.
 var removals = map[string]sqs.Command{
 	"purge":  sqs.PurgeQueue{Queue: key("q")},
 	"delete": sqs.DeleteQueue{Queue: key("q")},
 	"expiry": sqs.SetQueueAttributes{Queue: key("q"), Attributes: []sqs.Attribute{{Name: sqs.MessageRetentionPeriod, Value: "60"}}},
 }
 
-// halfReceived returns a queue whose messages are two minutes old. Half of them were received.
+// halfReceived returns a player whose queue has two-minute-old messages, half of which were received.
 func halfReceived(tb testing.TB, messages int) *player {
 	tb.Helper()
 	p := newPlayer(tb)
@@ -25,7 +25,7 @@ func halfReceived(tb testing.TB, messages int) *player {
 	return p
 }
 
-// letGo applies a command and the pulses that follow it, each through measure.
+// letGo applies a command that removes all messages, and the ticks that follow. Each call is wrapped in measure.
 func (p *player) letGo(c sqs.Command, measure func(call func())) {
 	p.t.Helper()
 	measure(func() { p.do(c) })
@@ -37,8 +37,8 @@ func (p *player) letGo(c sqs.Command, measure func(call func())) {
 	}
 }
 
-// Calls to other queues wait while a queue is purged, deleted or expires, so no call may allocate
-// for each of its messages, and received messages expire over many pulses. BenchmarkLettingGo has the times.
+// Purging, deleting or expiring a queue blocks calls to other queues. No call may therefore allocate per message, and
+// received messages must expire over many ticks. BenchmarkLettingGo measures the durations.
 func TestLettingGoKeepsNobodyWaiting(t *testing.T) {
 	const perTick, maxBytes = 1000, 32 << 10
 	messages := testenv.Size(t, 100_000, 1_000_000, 1_000_000)
@@ -64,7 +64,7 @@ func TestLettingGoKeepsNobodyWaiting(t *testing.T) {
 	}
 }
 
-// BenchmarkLettingGo reports the longest call that removes a million messages.
+// BenchmarkLettingGo reports the longest single call while a million messages are removed.
 func BenchmarkLettingGo(b *testing.B) {
 	for name, command := range removals {
 		b.Run(name, func(b *testing.B) {

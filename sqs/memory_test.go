@@ -10,8 +10,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestMemory holds the index to the bytes of heap that each message or queue may
-// take. The figures are in docs/performance.md.
+// TestMemory limits the heap bytes that the index uses per message or queue. See docs/performance.md for measurements.
 func TestMemory(t *testing.T) {
 	if testenv.Race {
 		testenv.LeaveTo(t, "test") // the race detector changes the sizes
@@ -22,7 +21,7 @@ func TestMemory(t *testing.T) {
 	messages := testenv.Size(t, 60_000, 200_000, 200_000)
 	for _, test := range []struct {
 		name string
-		most float64 // bytes each
+		most float64 // limit in bytes per message or queue
 		each int
 		fill func(p *player)
 	}{
@@ -40,7 +39,7 @@ func TestMemory(t *testing.T) {
 			p.flood(messages, 10)
 			p.receive(messages, time.Second)
 			p.at.Now = p.at.Now.Add(time.Hour)
-			p.receive(messages*2, 0) // the steps of 1,000 each end the leases
+			p.receive(messages*2, 0) // each receive processes 1,000 expired visibility timeouts
 		}},
 		{"one of a group", 360, messages / 10, func(p *player) {
 			for i := range messages / 10 {
@@ -91,7 +90,7 @@ func heapBytes() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// flood sends n messages one by one, so many in each millisecond.
+// flood sends n messages individually. The parameter each is the number of messages per millisecond.
 func (p *player) flood(n, each int) {
 	p.t.Helper()
 	for i := range n {
@@ -102,8 +101,7 @@ func (p *player) flood(n, each int) {
 	}
 }
 
-// fifoFlood sends n messages to so many groups of a FIFO queue without
-// deduplication.
+// fifoFlood creates q.fifo and sends n messages, spread over the given number of groups, without deduplication.
 func (p *player) fifoFlood(n, groups int) {
 	p.t.Helper()
 	p.do(sqs.CreateQueue{Queue: key("q.fifo"), Attributes: []sqs.Attribute{attribute(p.t, sqs.FifoQueue, "true")}})

@@ -17,9 +17,8 @@ func binaryAttribute(name, value string) sqs.MessageAttribute {
 	return sqs.MessageAttribute{Name: name, DataType: "Binary", Value: []byte(value), Binary: true}
 }
 
-// TestAttributesDigest compares with digests that AWS answered (AWS recordings
-// test_receive_message_message_attribute_names_filters,
-// test_send_message_with_binary_attributes,
+// TestAttributesDigest compares with digests that AWS returned (AWS recordings
+// test_receive_message_message_attribute_names_filters, test_send_message_with_binary_attributes,
 // test_system_attributes_have_no_effect_on_attr_md5 and others).
 func TestAttributesDigest(t *testing.T) {
 	for _, tt := range []struct {
@@ -67,7 +66,7 @@ func TestValidateMessageAttributes(t *testing.T) {
 	for _, tt := range []struct {
 		name       string
 		attributes []sqs.MessageAttribute
-		want       string // a part of the message; empty for none
+		want       string // substring of the error message; empty if valid
 	}{
 		{"ten", eleven[:10], ""},
 		{"eleven", eleven, "Number of message attributes [11] exceeds the allowed maximum [10]."},
@@ -128,7 +127,7 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
-// Name, type and value count alike.
+// An attribute's size is the sum of the lengths of its name, type and value.
 func TestMessageAttributeSize(t *testing.T) {
 	a := sqs.MessageAttribute{Name: "1", DataType: "22", Value: []byte("4444")}
 	if got := a.Size(); got != 7 {

@@ -8,12 +8,12 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// In the model, each message of a parked group has the time of parking, so the group stops
-// being parked when its last message is dropped.
+// The model stores the parking time in each message of a parked group, so a group stops being parked when its last
+// message is dropped.
 
 func (x *modelMessage) receiveNumber() uint32 { return uint32(x.received + x.uncounted) }
 
-// stored returns the messages of a group, with those that have expired and were not dropped yet.
+// stored returns the messages of a group, including expired messages that are not dropped yet.
 func (q *modelQueue) stored(group string) []*modelMessage {
 	all := slices.DeleteFunc(slices.Concat(q.fair.ghosts, q.messages), func(x *modelMessage) bool { return x.group != group })
 	slices.SortFunc(all, func(a, b *modelMessage) int { return cmp.Compare(a.sequence, b.sequence) })
@@ -130,7 +130,7 @@ func (q *modelQueue) discard(x *modelMessage) {
 	q.calmDrained()
 }
 
-// parkingCommand carries out a ParkGroup, UnparkGroup or UnparkGroups.
+// parkingCommand applies a ParkGroup, UnparkGroup or UnparkGroups to the model.
 func (m *model) parkingCommand(now sqs.Time, q *modelQueue, c sqs.Command) (sqs.Result, *sqs.Error) {
 	if !q.fifo {
 		return nil, sqs.Invalid(sqs.ReasonParkNeedsFIFO)
@@ -186,7 +186,7 @@ func (m *model) parkingCommand(now sqs.Time, q *modelQueue, c sqs.Command) (sqs.
 	return sqs.UnparkGroupsResult{Unparked: 1, HeadsRemoved: r.HeadsRemoved}, nil
 }
 
-// control makes up a command that uses the queue controls.
+// control returns a random command that uses the queue controls, such as pausing and parking.
 func (g *generator) control(queue int) sqs.Command {
 	q := key(modelQueues[queue])
 	group, head := string(rune('a'+g.IntN(4))), sqs.HeadAction(g.IntN(3))
@@ -218,7 +218,7 @@ func (g *generator) control(queue int) sqs.Command {
 	return c
 }
 
-// compareParked reads the parked groups of a queue in pages of two.
+// compareParked lists a queue's parked groups in pages of two, and compares them with the model.
 func (g *generator) compareParked(q *modelQueue) string {
 	got, more := g.state.ParkedGroups(key(q.name), sqs.ParkedCursor{}, 2)
 	for more {

@@ -8,9 +8,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// sendCopy sends a copy of a content, a new one or one of the latest, to a State,
-// its twin and the model. Nothing of a copy is unlike a message of its own but what
-// is shown of it.
+// sendCopy sends a topic copy of a new or recent body to the State, its twin and the model. A copy must behave like an
+// ordinary message, apart from how it is presented.
 func (g *generator) sendCopy() string {
 	g.model.expire(g.at.Now)
 	i := g.IntN(len(modelQueues))
@@ -42,7 +41,7 @@ func (g *generator) sendCopy() string {
 	return g.compareCensus(sqs.SendMessageBatch{Queue: c.Queue})
 }
 
-// sendCopy is a send without a limit of size.
+// sendCopy models a topic copy as a send that ignores the maximum message size.
 func (q *modelQueue) sendCopy(at sqs.Moment, c sqs.CopyEntry) {
 	at.NextBody = c.Body
 	send := sqs.SendMessageBatch{Queue: c.Queue, Entries: []sqs.SendEntry{{
@@ -64,7 +63,7 @@ func (q *modelQueue) sendCopy(at sqs.Moment, c sqs.CopyEntry) {
 	}
 }
 
-// TestCopyIDs checks that ids of copies differ where they must, and nowhere else.
+// TestCopyIDs checks which fields of a Copy affect the message ID that is derived from it.
 func TestCopyIDs(t *testing.T) {
 	first := sqs.Copy{Receiver: [16]byte{1}, Shape: 1}
 	other := []sqs.Copy{{Receiver: [16]byte{2}, Shape: 1}, {Receiver: [16]byte{1}, Shape: 1, Generation: 1}}

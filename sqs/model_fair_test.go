@@ -8,11 +8,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// modelFairness is what a queue of the model knows of its tenants.
+// modelFairness is the fair-queue state of a model queue.
 type modelFairness struct {
 	tenants map[string]*modelTenant
 	work    modelWork
-	ghosts  []*modelMessage // expired, but not dropped by a receive or pulse yet
+	ghosts  []*modelMessage // expired messages that no receive or tick has dropped yet
 }
 
 type modelTenant struct {
@@ -21,7 +21,7 @@ type modelTenant struct {
 	noisy  bool
 }
 
-// modelWork is halved at every full minute.
+// modelWork is a sum of processing time that is halved at every minute boundary.
 type modelWork struct{ spent, minute int64 }
 
 func (w *modelWork) at(now sqs.Time) int64 {
@@ -50,7 +50,7 @@ func (q *modelQueue) noteSend(group string, now sqs.Time) {
 	}
 }
 
-// population counts the messages of a group, and those not in flight.
+// population returns how many messages a group has, and how many of them are not in flight.
 func (q *modelQueue) population(group string) (all, waiting int) {
 	for _, messages := range [][]*modelMessage{q.messages, q.fair.ghosts} {
 		for _, x := range messages {
@@ -63,8 +63,7 @@ func (q *modelQueue) population(group string) (all, waiting int) {
 	return all, waiting
 }
 
-// calmDrained makes tenants quiet whose backlog is drained, and forgets those
-// that have no message.
+// calmDrained clears the noisy flag of tenants with no waiting messages, and removes tenants with no messages at all.
 func (q *modelQueue) calmDrained() {
 	for group, t := range q.fair.tenants {
 		all, waiting := q.population(group)
@@ -80,13 +79,13 @@ func (q *modelQueue) calmDrained() {
 	}
 }
 
-// drop is when a queue drops what has expired.
+// drop discards the expired messages. It is called wherever the real queue drops them.
 func (q *modelQueue) drop() {
 	q.fair.ghosts = nil
 	q.calmDrained()
 }
 
-// tick drops what has expired everywhere.
+// tick drops the expired messages of all queues.
 func (m *model) tick(now sqs.Time) {
 	m.expire(now)
 	for _, q := range m.queues {
@@ -108,13 +107,13 @@ func (q *modelQueue) beforeReceive(now sqs.Time) {
 
 func (q *modelQueue) isNoisy(x *modelMessage) bool { return x.group != "" && q.tenant(x.group).noisy }
 
-// next chooses what to receive.
+// next returns the visible message that a fair queue should deliver next.
 func (q *modelQueue) next(visible []*modelMessage) *modelMessage {
 	usual := func(a, b *modelMessage) int {
 		return cmp.Or(cmp.Compare(btoi(a.received >= 3), btoi(b.received >= 3)), cmp.Compare(a.sentAt, b.sentAt), cmp.Compare(a.sequence, b.sequence))
 	}
 	var first *modelMessage
-	firsts := map[string]*modelMessage{} // of the noisy
+	firsts := map[string]*modelMessage{} // first message of each noisy tenant
 	for _, x := range visible {
 		if q.isNoisy(x) {
 			if y := firsts[x.group]; y == nil || usual(x, y) < 0 {
@@ -162,8 +161,7 @@ func (q *modelQueue) judge(now sqs.Time, delivered []*modelMessage) {
 	}
 }
 
-// finish counts the processing time of a message, if the handle is that of the
-// receive which hides it still.
+// finish records a message's processing time, provided that r is from the receive that still hides the message.
 func (q *modelQueue) finish(now sqs.Time, r sqs.Receipt) {
 	if len(q.fair.tenants) == 0 {
 		return

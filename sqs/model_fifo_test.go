@@ -10,11 +10,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// modelFIFO is what a FIFO queue has beside its messages.
+// modelFIFO is the FIFO-specific state of a model queue.
 type modelFIFO struct {
 	fifo, contentBased, byGroup bool
 
-	ids      []modelID // all that ever were
+	ids      []modelID // every deduplication ID ever sent
 	attempts []*modelAttempt
 	dups     uint64
 }
@@ -36,8 +36,7 @@ type modelAttempt struct {
 	received  []sqs.Received
 }
 
-// availableAt is when a message is or was available, apart from those before it
-// in its group.
+// availableAt returns when a message becomes or became available, ignoring earlier messages in its group.
 func (q *modelQueue) availableAt(x *modelMessage) sqs.Time {
 	switch {
 	case !q.fifo || x.hidden:
@@ -48,12 +47,12 @@ func (q *modelQueue) availableAt(x *modelMessage) sqs.Time {
 	return windowEnd(x.sentAt, seconds(q.delay))
 }
 
-// heads are the first messages of the groups that are not parked, and none of a standard queue.
+// heads returns the first message of each group that is not parked, or nil for a standard queue.
 func (q *modelQueue) heads() (heads []*modelMessage) {
 	if !q.fifo {
 		return nil
 	}
-	var seen [256]bool // by the only character of a group
+	var seen [256]bool // indexed by group ID, which is a single character
 	for _, x := range q.messages {
 		if i := x.group[0]; !seen[i] && x.parkedAt == 0 {
 			seen[i] = true
@@ -129,8 +128,8 @@ func (q *modelQueue) sendFIFO(at sqs.Moment, c sqs.SendMessageBatch) (sqs.Result
 	return r, ""
 }
 
-// receiveFIFO takes messages by the plain rule of FIFO queues: group by group, in
-// the order in which their heads became available.
+// receiveFIFO models a FIFO receive: it takes messages group by group, in the order in which the groups' first messages
+// became available.
 func (m *model) receiveFIFO(at sqs.Moment, q *modelQueue, c sqs.ReceiveMessage) sqs.Result {
 	timeout := c.VisibilityTimeout
 	if timeout == sqs.QueueDefault {
@@ -191,7 +190,7 @@ func (m *model) receiveFIFO(at sqs.Moment, q *modelQueue, c sqs.ReceiveMessage) 
 	}
 	r := q.deliver(at.Now, timeout, c, taken)
 	for _, x := range moved {
-		q.moveTo(at.Now, target, x) // now, so that it was not looked at again in this receive
+		q.moveTo(at.Now, target, x) // moved last, so that this receive cannot see the message again
 	}
 	return r
 }
@@ -238,13 +237,12 @@ func (q *modelQueue) repeated(now sqs.Time, c sqs.ReceiveMessage) *modelAttempt 
 	return nil
 }
 
-// breakAttempts forgets the attempts that returned x.
+// breakAttempts discards the receive attempts that returned x.
 func (q *modelQueue) breakAttempts(x *modelMessage) {
 	q.attempts = slices.DeleteFunc(q.attempts, func(a *modelAttempt) bool { return slices.Contains(a.messages, x) })
 }
 
-// dead reports whether a handle of a FIFO message that is there does not hold any
-// more.
+// dead reports whether r is a stale receipt for a FIFO message that still exists.
 func (q *modelQueue) dead(now sqs.Time, r sqs.Receipt) bool {
 	x := q.message(r)
 	return q.fifo && x != nil && (x.receiveNumber() != r.ReceiveNumber || x.visibleAt <= now)
@@ -270,7 +268,7 @@ func (g *generator) sendFIFO(q sqs.QueueKey) sqs.Command {
 	return c
 }
 
-// attempt gives a receive an id, sometimes that of the last one.
+// attempt sometimes gives a receive an attempt ID, chosen from a small set so that IDs repeat.
 func (g *generator) attempt(c *sqs.ReceiveMessage) {
 	if g.IntN(3) > 0 {
 		return

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// figures adds to a census what is wrong with the queue.
+// figures adds the model's problem statistics, such as poison messages and locked groups, to c.
 func (q *modelQueue) figures(c *sqs.QueueCensus, now sqs.Time) {
 	for _, x := range q.messages {
 		if x.received >= 3 {
@@ -60,7 +60,7 @@ func (q *modelQueue) noisyGroups() (groups []sqs.NoisyGroup) {
 	return groups
 }
 
-// compareGroups compares the groups that Describe names, of one queue after the other.
+// compareGroups compares the locked and noisy groups from Describe with the model. Calls rotate through the queues.
 func (g *generator) compareGroups() string {
 	q := g.model.queue(modelQueues[g.steps%modelQueueCount])
 	if q == nil {

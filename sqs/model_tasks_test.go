@@ -10,22 +10,22 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// modelTask is the only move task that runs. The model does not keep its pace: it
-// follows what a pulse has moved, message by message.
+// modelTask models the single running move task. The model has no rate limiter: it replays the moves that each tick
+// reports, message by message.
 type modelTask struct {
 	sqs.MoveTask
 	source string
 	limit  uint64
-	turnAt sqs.Time // of the latest turn that the model is sure of; 0: none yet
+	turnAt sqs.Time // last time the task is known to have run; 0 if never
 }
 
-// hasTurn reports whether a pulse that moved so many messages has given the task a
-// turn for certain: one with a rate has the next a second after the last at most.
+// hasTurn reports whether the task must have run in a tick that moved the given number of messages. A rate-limited task
+// runs at least once per second.
 func (t *modelTask) hasTurn(now sqs.Time, moves uint64) bool {
 	return t.MaxPerSecond == 0 || moves > 0 || t.turnAt == 0 || now-t.turnAt >= 1000
 }
 
-// taskCommand carries out a command about move tasks.
+// taskCommand applies a move task command to the model.
 func (m *model) taskCommand(at sqs.Moment, q *modelQueue, c sqs.Command) (sqs.Result, string) {
 	const gone = "ResourceNotFoundException: The resource that you specified for the SourceArn parameter doesn't exist."
 	if q == nil {
@@ -63,7 +63,7 @@ func (m *model) taskCommand(at sqs.Moment, q *modelQueue, c sqs.Command) (sqs.Re
 	return r, ""
 }
 
-// redriveMessage moves one message; the model has nothing that keeps it from any.
+// redriveMessage applies a single-message redrive to the model.
 func (m *model) redriveMessage(at sqs.Moment, q *modelQueue, c sqs.RedriveMessage) (sqs.Result, string) {
 	if problem := m.startProblem(q, c.Destination); problem != "" {
 		return nil, problem
@@ -110,16 +110,16 @@ func (m *model) startProblem(q *modelQueue, destination *sqs.QueueKey) string {
 	return ""
 }
 
-// active reports whether the task of the model is not over.
+// active reports whether the task is running or being canceled.
 func (t *modelTask) active() bool {
 	return t != nil && (t.Status == sqs.TaskRunning || t.Status == sqs.TaskCancelling)
 }
 
-// reached reports whether the task has moved as many messages as it may.
+// reached reports whether the task has reached its message limit.
 func (t *modelTask) reached() bool { return t.limit > 0 && t.Moved >= t.limit }
 
-// tick gives both states a pulse, and has the model follow: the moves come first,
-// and what has expired elsewhere than in their source is dropped after them.
+// tick applies a tick to both states and updates the model. Moves happen first, and expired messages outside the task's
+// source queue are dropped afterward.
 func (g *generator) tick() string {
 	events := g.state.Tick(g.at)
 	g.twin.Tick(g.at)
@@ -142,8 +142,7 @@ func (g *generator) followTask(events []sqs.Event) string {
 	return g.model.follow(g.at, r.(sqs.ListMessageMoveTasksResult).Tasks[0], events)
 }
 
-// follow makes the moves of a pulse after which the task stands as given, and
-// checks that they may be.
+// follow applies a tick's moves to the model and checks that they are valid. now is the task's status after the tick.
 func (m *model) follow(at sqs.Moment, now sqs.MoveTask, events []sqs.Event) string {
 	t, q := m.task, m.queue(m.task.source)
 	before, moved := t.Status, t.Moved
@@ -191,7 +190,7 @@ func (m *model) follow(at sqs.Moment, now sqs.MoveTask, events []sqs.Event) stri
 	return ""
 }
 
-// stuck reports whether a message that is visible has nowhere to go.
+// stuck reports whether any visible message has no destination queue.
 func (m *model) stuck(t *modelTask, q *modelQueue, now sqs.Time) bool {
 	return slices.ContainsFunc(q.messages, func(x *modelMessage) bool { return q.availableAt(x) <= now && m.destination(t, q, x) == nil })
 }
@@ -206,7 +205,7 @@ func (m *model) destination(t *modelTask, q *modelQueue, x *modelMessage) *model
 	return m.queue(x.from)
 }
 
-// front is the message that a receive would return first.
+// front returns the message that a receive would return first.
 func (q *modelQueue) front(now sqs.Time) *modelMessage {
 	candidates := q.heads()
 	if !q.fifo {
@@ -224,7 +223,7 @@ func (q *modelQueue) front(now sqs.Time) *modelMessage {
 	})
 }
 
-// redriveTo makes a new message of x.
+// redriveTo moves x to target as a new message.
 func (q *modelQueue) redriveTo(now sqs.Time, target *modelQueue, x *modelMessage, task sqs.TaskID) {
 	q.messages = slices.DeleteFunc(q.messages, func(other *modelMessage) bool { return other == x })
 	q.breakAttempts(x)
@@ -240,7 +239,7 @@ func (q *modelQueue) redriveTo(now sqs.Time, target *modelQueue, x *modelMessage
 	target.noteSend(x.group, now)
 }
 
-// redriven is the id that a task has given to a message.
+// redriven returns the message ID that a redrive gave x, or zero if x was never redriven.
 func (x *modelMessage) redriven() (id sqs.MessageID) {
 	if x.passage == 0 {
 		return id
@@ -256,8 +255,8 @@ func (x *modelMessage) redriven() (id sqs.MessageID) {
 	return id
 }
 
-// taskOf makes up a command about move tasks. A new task starts only when none
-// runs; so the model knows which moves come first.
+// taskOf returns a random move task command. It starts a task only when none is running, so that the model knows the
+// order of the moves.
 func (g *generator) taskOf(q sqs.QueueKey) sqs.Command {
 	if g.IntN(3) == 0 {
 		return g.redriveOf(q)
@@ -280,7 +279,7 @@ func (g *generator) taskOf(q sqs.QueueKey) sqs.Command {
 	return c
 }
 
-// destinationOf makes up a destination, or none.
+// destinationOf returns a random destination queue for a redrive, or nil.
 func (g *generator) destinationOf(q sqs.QueueKey) *sqs.QueueKey {
 	if g.IntN(3) > 0 {
 		return nil
@@ -292,8 +291,7 @@ func (g *generator) destinationOf(q sqs.QueueKey) *sqs.QueueKey {
 	return &destination
 }
 
-// redriveOf makes up a move of one message, mostly of one that is there and of
-// dead letters.
+// redriveOf returns a random single-message redrive, usually for an existing message in a dead-letter queue.
 func (g *generator) redriveOf(q sqs.QueueKey) sqs.Command {
 	for _, other := range g.model.queues {
 		if other.target == "" || g.IntN(2) == 0 {

@@ -10,12 +10,11 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// modelQueue is a queue as a slice of messages, in the order of their sequence
-// numbers.
+// modelQueue models a queue as a slice of messages sorted by sequence number.
 type modelQueue struct {
 	name                                string
 	incarnation, sequence               uint64
-	delay, retention, visibility        int // seconds
+	delay, retention, visibility        int // in seconds
 	maxSize, maxReceives                int
 	target                              string
 	purgedAt                            sqs.Time
@@ -23,7 +22,7 @@ type modelQueue struct {
 	moved, stranded                     uint64
 	messages                            []*modelMessage
 	fair                                modelFairness
-	expiresAt                           sqs.Time // nothing expires before
+	expiresAt                           sqs.Time // no message expires before this time
 	pausedUntil                         sqs.Time
 	parkAfter                           int
 
@@ -38,28 +37,28 @@ type modelMessage struct {
 	everReceived, moved bool
 	received, carried   int
 	from                string
-	inFlightByAge       bool // as the last receive, or change of visibility, left it
+	inFlightByAge       bool // in flight as of the last receive or visibility change
 	group               string
 
-	id     sqs.MessageID // FIFO only, as is the next one
-	hidden bool          // visibleAt is the end of a lease
+	id     sqs.MessageID // FIFO only
+	hidden bool          // FIFO only: visibleAt is the end of a visibility timeout
 
-	task    sqs.TaskID // that has made it
-	passage uint32     // how often; 0: it was sent
+	task    sqs.TaskID // the move task that redrove this message
+	passage uint32     // how often that task redrove the message; 0 if never redriven
 
 	copied sqs.Copy
 
-	uncounted  int      // receives that are not in received
-	counted    bool     // the latest one is
-	parkedAt   sqs.Time // of its group; 0: not parked
+	uncounted  int      // number of receives excluded from the receive count
+	counted    bool     // whether the latest receive is included in the receive count
+	parkedAt   sqs.Time // when the message's group was parked; 0 if not parked
 	parkedHead uint64   // the sequence number of the group's head at parkedAt
 }
 
-// model keeps all queues by two loops and no cleverness.
+// model is a deliberately naive reference implementation of State.
 type model struct {
-	hasNoted func(sqs.QueueKey) bool // the State's, which removes expired messages later than the model
+	hasNoted func(sqs.QueueKey) bool // asks the real State, which removes expired messages later than the model
 
-	queues      []*modelQueue // by name
+	queues      []*modelQueue // sorted by name
 	reserved    map[string]sqs.Time
 	incarnation uint64
 	task        *modelTask
@@ -74,7 +73,7 @@ func (m *model) queue(name string) *modelQueue {
 	return nil
 }
 
-// expire drops what has expired everywhere.
+// expire applies the retention period to all queues.
 func (m *model) expire(now sqs.Time) {
 	for _, q := range m.queues {
 		if now >= q.expiresAt {
@@ -84,7 +83,7 @@ func (m *model) expire(now sqs.Time) {
 }
 
 func (q *modelQueue) expire(now sqs.Time) {
-	q.expiresAt = now + 60_000 // what is sent from now on stays for a minute at least
+	q.expiresAt = now + 60_000 // new messages are retained for at least a minute
 	q.messages = slices.DeleteFunc(q.messages, func(x *modelMessage) bool {
 		at := x.sentAt.Add(seconds(q.retention))
 		if at <= now {
@@ -98,7 +97,7 @@ func (q *modelQueue) expire(now sqs.Time) {
 
 func seconds(n int) time.Duration { return time.Duration(n) * time.Second }
 
-// windowEnd is written out here so that the model does not trust Time.WindowEnd.
+// windowEnd reimplements Time.WindowEnd, so that the model does not depend on the code under test.
 func windowEnd(now sqs.Time, d time.Duration) sqs.Time {
 	ms := sqs.Time(d / time.Millisecond)
 	if ms <= 0 {
@@ -247,7 +246,7 @@ func (m *model) apply(at sqs.Moment, c sqs.Command) (sqs.Result, string) {
 
 func (m *model) create(at sqs.Moment, q *modelQueue, c sqs.CreateQueue) (sqs.Result, string) {
 	if q != nil {
-		return sqs.Done{}, "" // the generator creates without attributes
+		return sqs.Done{}, "" // no conflict is possible: the generator passes no attributes
 	}
 	if m.reserved[c.Queue.Name] > at.Now && at.Rules.DeleteWait > 0 {
 		return nil, fmt.Sprintf("QueueDeletedRecently: You must wait %d seconds after deleting a queue before you can create another with the same name.", int(at.Rules.DeleteWait.Seconds()))

@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// fail makes dead letters of all messages of the source.
+// fail receives from the source queue until all its messages are dead-lettered.
 func (l letters) fail() {
 	for l.described(l.source).Visible > 0 {
 		l.do(sqs.ReceiveMessage{Queue: l.source, MaxMessages: 10})
@@ -20,7 +20,7 @@ func (l letters) putDead(group string, n int) {
 	l.fail()
 }
 
-// redrive runs a careful task to its end. After each pulse it thaws the state and calls meanwhile.
+// redrive runs a StartCarefulMoveTask to completion. After each tick it restores from a snapshot and calls meanwhile.
 func (l letters) redrive(move sqs.StartMessageMoveTask, stopOnReturn uint64, meanwhile func()) {
 	l.t.Helper()
 	move.Source, move.Task = l.dead, sqs.TaskID{1}
@@ -81,7 +81,7 @@ func TestCarefulTask(t *testing.T) {
 		l.putDead("held", 1)
 		l.do(sqs.ReceiveMessage{Queue: l.dead, MaxMessages: 1, VisibilityTimeout: time.Second})
 		l.put(l.dead, "free", 1)
-		l.putDead("free", 4) // the lease ends while these are moved
+		l.putDead("free", 4) // the visibility timeout expires while these are moved
 		l.put(l.dead, "held", 1)
 		l.putDead("held", 1)
 		l.redrive(sqs.StartMessageMoveTask{MaxPerSecond: 1}, 0, func() {})
@@ -101,7 +101,7 @@ func TestStopOnReturn(t *testing.T) {
 			if directed {
 				move.Destination = &l.source
 			}
-			l.redrive(move, 3, func() { l.putDead("g", 1) }) // a new dead letter is no return
+			l.redrive(move, 3, func() { l.putDead("g", 1) }) // new dead letters must not count as returned messages
 			l.wantTask(3, sqs.TaskTally{Returned: 3}, sqs.MessagesCameBack)
 		})
 	}

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestMoveTaskNeedsAnID: the zero id stands for "no task" in the records of messages.
+// The zero task ID is rejected, because in a message record it means "no task".
 func TestMoveTaskNeedsAnID(t *testing.T) {
 	p := newPlayer(t)
 	for _, c := range []sqs.Command{sqs.StartMessageMoveTask{Source: key("q")}, sqs.RedriveMessage{Source: key("q"), Sequence: 1}} {
@@ -19,8 +19,8 @@ func TestMoveTaskNeedsAnID(t *testing.T) {
 	}
 }
 
-// deadLetterQueue makes queue "dlq", to which every queue named moves its dead
-// letters, with messages that were sent to it directly.
+// deadLetterQueue creates the queue "dlq" and source queues that dead-letter to it, and sends the given number of
+// messages directly to "dlq".
 func (p *player) deadLetterQueue(messages int, sources ...string) {
 	p.do(sqs.CreateQueue{Queue: key("dlq")})
 	for _, name := range sources {
@@ -45,8 +45,7 @@ func (p *player) task(source string) sqs.MoveTask {
 	return r.Tasks[0]
 }
 
-// TestMoveTaskIsBounded: a pulse moves at most half of what its steps allow, and
-// is due again at once.
+// A tick uses at most half of its step budget for moves. If messages remain, the next tick is due immediately.
 func TestMoveTaskIsBounded(t *testing.T) {
 	p := newPlayer(t)
 	p.deadLetterQueue(1200, "back")
@@ -68,7 +67,7 @@ func TestMoveTaskIsBounded(t *testing.T) {
 	}
 }
 
-// TestMoveTasksShareATick: no task waits for the end of another.
+// Concurrent move tasks share each tick, so that no task waits for another to finish.
 func TestMoveTasksShareATick(t *testing.T) {
 	p := newPlayer(t)
 	for i := range 5 {
@@ -91,9 +90,8 @@ func TestMoveTasksShareATick(t *testing.T) {
 	}
 }
 
-// TestMoveTaskRate lets pulses come late, up to 20 ms, and thaws the state now and
-// then: in no second more than a tenth above the rate, in a minute as many as the
-// rate says, within two percent.
+// TestMoveTaskRate delays ticks by up to 20 ms, and periodically restores from a snapshot. The moves must not exceed
+// the rate by more than 10% in any second, and must be within 2% of it over a minute.
 func TestMoveTaskRate(t *testing.T) {
 	for _, rate := range []int{1, 2, 7, 10, 33, 100, 500} {
 		t.Run(fmt.Sprint(rate), func(t *testing.T) {
@@ -122,7 +120,7 @@ func TestMoveTaskRate(t *testing.T) {
 	}
 }
 
-// checkRate checks two minutes of moves.
+// checkRate checks the times of two minutes of moves against the per-second and per-minute bounds for rate.
 func checkRate(t *testing.T, moves []sqs.Time, rate int, began sqs.Time) {
 	t.Helper()
 	most, least := float64(rate)*60*1.02+1, float64(rate)*60*0.98-1
@@ -144,8 +142,7 @@ func checkRate(t *testing.T, moves []sqs.Time, rate int, began sqs.Time) {
 	}
 }
 
-// TestMoveTaskMakesUp: after a pause, as much is made up for as would have been
-// moved in one second, a tenth above the rate.
+// After a stall, a task catches up by at most one second's worth of moves, running 10% above its rate.
 func TestMoveTaskMakesUp(t *testing.T) {
 	p := newPlayer(t)
 	p.deadLetterQueue(3000, "back")
@@ -163,7 +160,7 @@ func TestMoveTaskMakesUp(t *testing.T) {
 	}
 }
 
-// tickUntil lets time pass, with all pulses on time.
+// tickUntil advances the clock to end, applying each tick when it is due.
 func (p *player) tickUntil(end sqs.Time) {
 	for {
 		at, ok := p.state.NextTick()
@@ -176,7 +173,7 @@ func (p *player) tickUntil(end sqs.Time) {
 	}
 }
 
-// TestMoveTaskLimits: ten tasks of a queue are kept, a hundred of an account run.
+// A queue keeps its latest ten move tasks, and an account can run at most 100 at once.
 func TestMoveTaskLimits(t *testing.T) {
 	p := newPlayer(t)
 	p.deadLetterQueue(0, "back")
@@ -204,8 +201,7 @@ func TestMoveTaskLimits(t *testing.T) {
 	}
 }
 
-// TestMoveTaskAgain: a task that gets a message for a second time, since it became
-// a dead letter again meanwhile, makes another id.
+// If a message is dead-lettered again and the same task redrives it a second time, it must get another new ID.
 func TestMoveTaskAgain(t *testing.T) {
 	p := newPlayer(t)
 	p.deadLetterQueue(0, "back")
@@ -218,7 +214,7 @@ func TestMoveTaskAgain(t *testing.T) {
 	}
 	p.do(sqs.SendMessageBatch{Queue: key("dlq"), Entries: make([]sqs.SendEntry, 1)})
 	for range 3 {
-		receive("dlq") // from now on it comes after all others, and keeps the task going
+		receive("dlq") // after three receives this message sorts last, which keeps the task running
 	}
 	p.do(sqs.SendMessageBatch{Queue: key("back"), Entries: make([]sqs.SendEntry, 1)})
 	receive("back")
@@ -237,7 +233,7 @@ func TestMoveTaskAgain(t *testing.T) {
 	}
 }
 
-// TestMoveTaskOfAQueueThatIsItsOwnDeadLetterQueue ends.
+// A move task must terminate even if the queue is its own dead-letter queue.
 func TestMoveTaskOfAQueueThatIsItsOwnDeadLetterQueue(t *testing.T) {
 	p := newPlayer(t)
 	p.do(sqs.SetQueueAttributes{Queue: key("q"), Attributes: []sqs.Attribute{
@@ -257,7 +253,7 @@ func TestMoveTaskOfAQueueThatIsItsOwnDeadLetterQueue(t *testing.T) {
 	}
 }
 
-// A FIFO message whose retention ends at this very moment is not moved any more.
+// A move task must not move a FIFO message whose retention period ends at exactly the current time.
 func TestMoveTaskLeavesExpired(t *testing.T) {
 	p := fifoPlayer(t)
 	p.t = t

@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// TestOrder compares an order with a sorted slice, through growth, decay and
-// regrowth over many pages.
+// TestOrder compares an order with a sorted slice while it grows, shrinks and grows again over many pages.
 func TestOrder(t *testing.T) {
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
@@ -26,7 +25,7 @@ func TestOrder(t *testing.T) {
 		} else if !found && (growing || r.IntN(8) == 0) {
 			ranks[id] = rank{at: Time(r.IntN(50)), sequence: uint64(id) + 1}
 			if r.IntN(2) == 0 {
-				ranks[id].at = Time(step) // mostly at the end, as in a queue
+				ranks[id].at = Time(step) // usually append at the end, as a queue does
 			}
 			o.add(id, of)
 			i, _ := slices.BinarySearchFunc(want, ranks[id], rank.compare)
@@ -89,7 +88,7 @@ func checkProbe(t *testing.T, o *order, want []rank, probe rank, of ranking) {
 	}
 }
 
-// To take out what is not there is a mistake of the caller, wherever it would lie.
+// Removing an ID that is not in the order is a caller bug and must panic, wherever the ID would sort.
 func TestOrderRefusesStrangers(t *testing.T) {
 	var o order
 	of := func(id uint32) rank { return rank{sequence: uint64(id)} }

@@ -7,8 +7,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// A page ends after 10,000 messages that are of another state, and says where to
-// go on.
+// Peek stops after examining 10,000 messages that do not match the state filter, and returns a cursor to resume from.
 func TestPeekIsBounded(t *testing.T) {
 	const messages = 12_000
 	s := sqs.New()
@@ -36,9 +35,9 @@ func TestPeekIsBounded(t *testing.T) {
 	}
 }
 
-// A page that is cut short in one index leaves out what another has behind the cut.
+// If the scan limit ends a page early in one index, the page must omit later messages from the other indexes too.
 func TestShortPagesRepeatNothing(t *testing.T) {
-	const tired = 10_010 // more than one Peek looks at
+	const tired = 10_010 // more messages than one Peek examines
 	l := letters{player: newPlayer(t), source: key("q")}
 	l.do(sqs.CreateQueue{Queue: l.source})
 	receive := sqs.ReceiveMessage{Queue: l.source, MaxMessages: 10, VisibilityTimeout: time.Second}

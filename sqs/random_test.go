@@ -24,13 +24,12 @@ var (
 	modelNew      = flag.Bool("model.new", testenv.Long(), "new seeds for TestModel, not always the same")
 )
 
-// TestModel plays random commands to a State and to a model that is too simple
-// to be wrong, and compares every answer. A run ends after 5,000 commands, so
-// that a failing seed is soon played again. The seeds are the same each time, so
-// that a change is judged by itself; the long form looks for new ones.
+// TestModel applies random commands to a State and to a naive reference model, and compares every response. Each run
+// has 5,000 commands, so that a failing seed is quick to reproduce. The seeds are fixed, so that only a code change can
+// cause a new failure; the long test mode tries new seeds.
 func TestModel(t *testing.T) {
 	const run = 5000
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the heap is small, and a collection costs more than all in it
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the heap is small, so frequent collections would dominate the run time
 	commands := cmp.Or(*modelCommands, testenv.Size(t, 30_000, 250_000, 10_000_000))
 	if *modelSeed != 0 {
 		playModel(t, *modelSeed, commands)
@@ -55,14 +54,14 @@ func playModel(t *testing.T, seed uint64, commands int) {
 	}
 }
 
-// generator makes up commands and compares the answers.
+// generator generates random commands and compares the responses of the State and the model.
 type generator struct {
 	*rand.Rand
 	model    *model
 	state    *sqs.State
-	twin     *sqs.State // was thawed from the state some commands ago, and must stay equal
+	twin     *sqs.State // restored from an earlier snapshot of state; must stay equal to it
 	at       sqs.Moment
-	receipts [modelQueueCount][]sqs.Receipt // that were given out, by queue
+	receipts [modelQueueCount][]sqs.Receipt // receipts issued so far, by queue
 	steps    int
 }
 
@@ -86,10 +85,10 @@ func newGenerator(seed uint64) *generator {
 
 const (
 	modelQueueCount = 7
-	// twinEvery is after how many commands there is another snapshot, censusEvery
-	// after how many all queues are looked at.
+	// twinEvery is the number of commands between snapshots, and censusEvery the number between comparisons of all
+	// queues' statistics.
 	twinEvery, censusEvery = 400, 4
-	readsEvery             = 251 // a prime, so that every queue has its turn
+	readsEvery             = 251 // a prime, so that the read checks rotate through all queues
 )
 
 var modelQueues = [modelQueueCount]string{"a", "b", "c", "d", "e.fifo", "f.fifo", "g.fifo"}
@@ -130,7 +129,7 @@ func (g *generator) step(t *testing.T) string {
 		return fmt.Sprintf("%T%+v: the thawed twin answers %+v, not %+v", c, c, other, result)
 	}
 	wanted, refusal := g.model.apply(g.at, c)
-	g.model.expire(g.at.Now) // a lower retention, or a move to a queue of a lower one
+	g.model.expire(g.at.Now) // the command may have lowered a retention or moved messages to a queue with a lower one
 	if problem := compareResponses(c, result, wanted, err, refusal); problem != "" {
 		return problem
 	}
@@ -144,7 +143,7 @@ func (g *generator) step(t *testing.T) string {
 	return g.compareCensus(c)
 }
 
-// compareRepeats asks whether a receive will repeat another one, before it does.
+// compareRepeats checks, before a receive is applied, that Repeats predicts whether it retries an earlier attempt.
 func (g *generator) compareRepeats(c sqs.Command) string {
 	receive, ok := c.(sqs.ReceiveMessage)
 	if !ok {
@@ -173,7 +172,7 @@ func compareResponses(c sqs.Command, got, want sqs.Result, err *sqs.Error, refus
 	return ""
 }
 
-// sameResult is reflect.DeepEqual, but quicker for what there is most of.
+// sameResult is reflect.DeepEqual with a fast path for receives, the most common result.
 func sameResult(a, b sqs.Result) bool {
 	if received, ok := a.(sqs.ReceiveMessageResult); ok {
 		other, ok := b.(sqs.ReceiveMessageResult)
@@ -182,7 +181,7 @@ func sameResult(a, b sqs.Result) bool {
 	return reflect.DeepEqual(a, b)
 }
 
-// passTime lets nothing, a moment, or days go by.
+// passTime advances the clock by a random amount, from zero to days.
 func (g *generator) passTime() string {
 	switch g.IntN(40) {
 	case 0, 1, 2, 3, 4, 5, 6, 7:
@@ -204,8 +203,8 @@ func (g *generator) passTime() string {
 	return ""
 }
 
-// changeTwin compares the twin with the state, goes on with the twin, and makes
-// another one.
+// changeTwin compares the twin with the state, continues with the twin as the state, and restores a new twin from a
+// snapshot.
 func (g *generator) changeTwin(t *testing.T) string {
 	t.Helper()
 	if problem := g.compareBodies(); problem != "" {
@@ -273,7 +272,7 @@ func (g *generator) command() sqs.Command {
 	}
 }
 
-// someSeconds is 0 as often as all else.
+// someSeconds returns 0 half of the time, and otherwise a random number of seconds below most.
 func (g *generator) someSeconds(most int) time.Duration {
 	return time.Duration(g.IntN(2)*g.IntN(most)) * time.Second
 }
@@ -321,8 +320,7 @@ func (g *generator) attributes(q sqs.QueueKey) []sqs.Attribute {
 	}
 }
 
-// receipt is mostly one of the latest of a queue, sometimes an old one or that
-// of another queue.
+// receipt usually returns one of the queue's latest receipts, and sometimes an old receipt or another queue's.
 func (g *generator) receipt(queue int) sqs.Receipt {
 	if g.IntN(40) == 0 {
 		queue = g.IntN(len(modelQueues))
@@ -352,7 +350,7 @@ func (g *generator) remember(c sqs.Command, result sqs.Result) {
 	}
 }
 
-// outlook is what the long polls of a queue know.
+// outlook is what long polls see of a queue: how many messages are available, and when the next one will be.
 type outlook struct {
 	available int
 	next      sqs.Time
@@ -368,8 +366,7 @@ func (g *generator) outlook() (all [modelQueueCount]outlook) {
 	return all
 }
 
-// compareEvents checks that whoever waits for a message hears of everything
-// that makes the wait shorter.
+// compareEvents checks that a MessagesAvailable event is emitted for every change that shortens a long poll's wait.
 func (g *generator) compareEvents(before [modelQueueCount]outlook, events []sqs.Event) string {
 	for i, after := range g.outlook() {
 		heard := slices.Contains(events, sqs.Event{Kind: sqs.MessagesAvailable, Queue: key(modelQueues[i])})
@@ -387,9 +384,9 @@ func (g *generator) compareCensus(c sqs.Command) string {
 	}
 	got := g.state.Census(g.at.Now)
 	due, ever := g.state.NextTick()
-	late := ever && due <= g.at.Now // what has expired was not dropped yet
+	late := ever && due <= g.at.Now // expired messages may not have been dropped yet
 	for i := range got {
-		if g.at.Version >= sqs.ControlsVersion { // these have their own tests
+		if g.at.Version >= sqs.ControlsVersion { // these statistics are tested separately
 			got[i].Activity, got[i].Expired, got[i].Purged = sqs.Activity{}, 0, 0
 		}
 		if late && i < len(want) {
@@ -426,7 +423,7 @@ func (g *generator) compareCensus(c sqs.Command) string {
 	return g.compareNext()
 }
 
-// comparePeek looks at one page of one queue, and at all of it.
+// comparePeek compares one Peek page of a random queue, and that queue's full contents, with the model.
 func (g *generator) comparePeek() string {
 	if len(g.model.queues) == 0 {
 		return ""
@@ -454,8 +451,8 @@ func (g *generator) comparePeek() string {
 	return ""
 }
 
-// compareNext compares NextAvailable. It may be too early for a message that
-// has expired and was not dropped yet.
+// compareNext compares NextAvailable with the model. NextAvailable may be too early if an expired message is not
+// dropped yet.
 func (g *generator) compareNext() string {
 	due, _ := g.state.NextTick()
 	for _, q := range g.model.queues {
@@ -464,7 +461,7 @@ func (g *generator) compareNext() string {
 		}
 		want := sqs.Time(0)
 		full := q.hiddenAt(g.at.Now) >= g.at.Rules.InFlightLimit
-		for _, x := range q.messages { // of a full FIFO queue, when there is room
+		for _, x := range q.messages { // for a FIFO queue at its in-flight limit, find when capacity frees up
 			if q.fifo && full && x.hidden && x.visibleAt > g.at.Now && (want == 0 || x.visibleAt < want) {
 				want = x.visibleAt
 			}
@@ -495,8 +492,7 @@ func (g *generator) compareNext() string {
 	return ""
 }
 
-// compareBodies checks that exactly the bodies of messages are alive, once
-// everything that expired was dropped.
+// compareBodies drops all expired messages, then checks that exactly the remaining messages' bodies are live.
 func (g *generator) compareBodies() string {
 	if problem := g.tick(); problem != "" {
 		return problem
@@ -509,7 +505,7 @@ func (g *generator) compareBodies() string {
 	}
 	messages := uint64(len(want))
 	slices.Sort(want)
-	want = slices.Compact(want) // copies share one
+	want = slices.Compact(want) // copies of one publish share a body
 	for first, count := range g.state.Freeze().Bodies() {
 		for n := first; n < first+count; n++ {
 			got = append(got, n)

@@ -20,8 +20,8 @@ func reads(k sqs.QueueKey) []sqs.Read {
 	}
 }
 
-// compareReads asks every question: Answer changes nothing, not even the time, and
-// says what Apply says.
+// compareReads runs every read-only command. Read must return the same result as Apply, and change nothing, not even
+// the state's time.
 func (g *generator) compareReads() string {
 	names := append(modelQueues[:], "missing")
 	k := key(names[g.steps%len(names)])
@@ -38,7 +38,7 @@ func (g *generator) compareReads() string {
 	for i, q := range all {
 		result, _, err := g.state.Apply(g.at, q)
 		g.twin.Apply(g.at, q)
-		early, earlyErr := g.state.Read(0, q) // time does not go back
+		early, earlyErr := g.state.Read(0, q) // an earlier time must be treated as the state's time
 		if want := [2]any{result, err}; !reflect.DeepEqual(responses[i], want) || !reflect.DeepEqual([2]any{early, earlyErr}, want) {
 			return fmt.Sprintf("%T%+v: got %+v, and %+v at an earlier time, want %+v", q, q, responses[i], early, want)
 		}
@@ -46,7 +46,7 @@ func (g *generator) compareReads() string {
 	return g.compareMissing(k)
 }
 
-// compareMissing holds Missing against Apply, for every command that needs k to exist.
+// compareMissing checks that Missing agrees with Apply for every command that requires queue k to exist.
 func (g *generator) compareMissing(k sqs.QueueKey) string {
 	all := []sqs.Command{
 		sqs.DeleteQueue{Queue: k},
@@ -91,7 +91,7 @@ func (g *generator) compareMissing(k sqs.QueueKey) string {
 	return ""
 }
 
-// What can act is not missing, and to find that out allocates nothing.
+// Missing must return false, without allocating, for commands that can take effect.
 func TestNotMissing(t *testing.T) {
 	s := newPlayer(t).state
 	for _, c := range []sqs.Command{sqs.CreateQueue{Queue: key("new")}, sqs.SendMessageBatch{Queue: key("q")}} {

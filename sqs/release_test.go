@@ -11,9 +11,9 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// releaseModel is what the receives and releases so far should have made of a message.
+// releaseModel is the expected state of a message after the receives and releases so far.
 type releaseModel struct {
-	count, requests int // requests are those that have the latest receipt, and were not released
+	count, requests int // requests counts the unreleased requests that share the latest receipt
 	latest          sqs.Receipt
 	hiddenUntil     sqs.Time
 }

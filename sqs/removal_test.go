@@ -10,7 +10,7 @@ import (
 
 const defaultRetention = 4 * 24 * time.Hour
 
-// letters is a queue with a dead-letter queue that takes what was received once.
+// letters is a fixture with a source queue and its dead-letter queue, with a maxReceiveCount of 1.
 type letters struct {
 	*player
 	source, dead sqs.QueueKey
@@ -53,7 +53,7 @@ func (l letters) eventsOf(c sqs.Command) []sqs.Event {
 	return events
 }
 
-// removed sums up the removals of one cause.
+// removed returns the total count and the greatest age of the messages that events report as removed for cause.
 func removed(events []sqs.Event, cause sqs.RemovalCause) (count uint64, age time.Duration) {
 	for _, e := range events {
 		if e.Kind == sqs.MessagesRemoved && e.Removal.Cause == cause {
@@ -114,7 +114,7 @@ func TestExpiryIsToldByRefusedReceive(t *testing.T) {
 	}
 }
 
-// Older programs count nothing, and neither do the replicas beside them.
+// Releases before state version 4 do not count removals, so newer replicas must not count them until it is active.
 func TestRemovalsAreCountedFromVersion4(t *testing.T) {
 	for version, want := range map[uint32][3]uint64{3: {}, 4: {1, 2, 3}} {
 		withLetters(t, fmt.Sprint(version), func(t *testing.T, l letters) {

@@ -7,8 +7,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// A name that was used in between, when names were not held back, is held back from
-// its latest delete on: the end of the wait after the first frees nothing.
+// A queue is deleted, recreated while DeleteWait is off, and deleted again. Its name must stay reserved for the full
+// wait after the second delete, even when the first delete's wait ends.
 func TestNameDeletedTwice(t *testing.T) {
 	p := newPlayer(t)
 	start := p.at.Now

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// single is one message of a list.
+// single is one message of a list, without the run-length encoding.
 type single struct {
 	sequence, body uint64
 	sentAt         Time
@@ -44,7 +44,7 @@ func playList(t *testing.T, r *rand.Rand) {
 			}
 			next.sequence--
 			next.body--
-		case n < 95 && l.passed > l.taken: // only what is due is taken from a queue
+		case n < 95 && l.passed > l.taken: // a queue pops only messages that are due
 			rank, body := l.pop()
 			if got := (single{rank.sequence, body, rank.at}); got != want[0] {
 				t.Fatalf("pop: got %v, want %v", got, want[0])
@@ -102,8 +102,7 @@ func checkContent(t *testing.T, l *list, want []single) {
 	}
 }
 
-// TestRunsMerge shows that messages of one time are one run, also across
-// commands, and that nothing else is merged.
+// Consecutive messages with the same send time merge into one run, even across commands. Other messages do not merge.
 func TestRunsMerge(t *testing.T) {
 	for _, test := range []struct {
 		name   string
@@ -124,8 +123,8 @@ func TestRunsMerge(t *testing.T) {
 	}
 }
 
-// TestListResumes: a list goes on with as many messages passed as it had, at the
-// end of a run only, also where a chunk ends.
+// A restored list must resume with the same number of due messages. That number is valid only at the end of a run,
+// including at a chunk boundary.
 func TestListResumes(t *testing.T) {
 	const runs = 2*chunkSize + 3
 	for _, window := range []Time{0, 10} {

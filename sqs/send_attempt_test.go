@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// retrier makes attempts of one call. Their entries get the message ids 1, 2, 3 and so on.
+// retrier sends repeated attempts of one send call. Their entries get the message IDs 1, 2, 3 and so on.
 type retrier struct {
 	*State
 	t      *testing.T
 	at     Moment
 	to     QueueKey
-	sizes  []int // of the entries
+	sizes  []int // message size of each batch entry
 	lastID byte
 }
 
@@ -34,8 +34,8 @@ func (r *retrier) must(c Command) Result {
 	return result
 }
 
-// attempt expects the ids of the answer, 0 for a refusal. Only an entry that is answered
-// with its own id may have been stored, and must have been.
+// attempt sends the batch and expects the message IDs in want, with 0 for a rejected entry. An entry must be stored
+// exactly when the response has the entry's own ID, rather than an earlier attempt's.
 func (r *retrier) attempt(number int, want ...byte) {
 	r.t.Helper()
 	c := SendAttempt{Batch: SendMessageBatch{Queue: r.to}, Retry: number > 1}

@@ -17,9 +17,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestScripts plays the scripts in testdata: each is a conversation with one
-// State, every command on a clock that moves only when the script says so.
-// Rewrite the expected answers with 'go test ./sqs -run TestScripts -rewrite'.
+// TestScripts runs each script in testdata/scripts against its own State, with a clock that only the script advances.
+// Regenerate the expected output with 'go test ./sqs -run TestScripts -rewrite'.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {
 		s := newScript()
@@ -29,18 +28,18 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// scriptStart is the time at which scripts begin; they show times since then.
+// scriptStart is the time at which scripts begin. Their output shows times relative to it.
 const scriptStart sqs.Time = 1_600_000_000_000
 
 const account = "000000000000"
 
-// script is the state of one conversation.
+// script is the state of one running test script.
 type script struct {
 	state    *sqs.State
 	at       sqs.Moment
 	bodies   map[uint64]string
-	receipts map[string]sqs.Receipt // by queue and label
-	entries  int                    // sent to FIFO queues
+	receipts map[string]sqs.Receipt // keyed by "QUEUE/LABEL"
+	entries  int                    // number of entries sent to FIFO queues
 }
 
 func newScript() *script {
@@ -54,16 +53,16 @@ func newScript() *script {
 
 func key(name string) sqs.QueueKey { return sqs.QueueKey{Account: account, Name: name} }
 
-// play executes one line of a script: a command of SQS, or one of
+// play executes one script command, which is either an SQS command or one of these:
 //
-//	advance by=D                     moves the clock
+//	advance by=D                     advances the clock
 //	rules inflight=N purge=D delete=D dedup=D
 //	version n=N                      sets the state version
-//	pulse, damage QUEUE, census, totals, bodies
-//	available QUEUE, next QUEUE      what long polls ask
+//	pulse (applies a tick), damage QUEUE, census, totals, bodies
+//	available QUEUE, next QUEUE      the queries that long polls use
 //	peek QUEUE state=S after=N limit=N, describe QUEUE
-//	repeat n=N COMMAND …             shows the last answer
-//	thaw                             goes on with the state after Freeze and Thaw
+//	repeat n=N COMMAND …             repeats a command and prints the last response
+//	thaw                             continues with the state after Freeze and Thaw
 func (s *script) play(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 	switch d.Cmd {
@@ -136,8 +135,7 @@ func (s *script) repeat(t *testing.T, d datadriven.TestData) (response string) {
 	return response
 }
 
-// thaw returns the state after a round trip, and checks that its encoding is
-// the same.
+// thaw returns s after a snapshot round trip, and checks that the encoding is unchanged.
 func thaw(t testing.TB, s *sqs.State) *sqs.State {
 	t.Helper()
 	data := s.Freeze().AppendTo(nil)
@@ -195,7 +193,7 @@ func (s *script) command(t *testing.T, d *datadriven.TestData) sqs.Command {
 		d.MaybeScanArgs(t, "old", &c.Old)
 		d.MaybeScanArgs(t, "new", &c.New)
 		return c
-	case "mark-damaged": // QUEUE seq=N body=N
+	case "mark-damaged": // arguments: QUEUE seq=N body=N
 		c := sqs.MarkMessageDamaged{Queue: q}
 		d.ScanArgs(t, "seq", &c.Sequence)
 		d.ScanArgs(t, "body", &c.Body)
@@ -208,8 +206,8 @@ func (s *script) command(t *testing.T, d *datadriven.TestData) sqs.Command {
 	return s.messageCommand(t, d, q)
 }
 
-// taskCommand is a command about move tasks: start SOURCE task=T [to=QUEUE] [rate=N] [limit=N],
-// redrive SOURCE task=T seq=N body=N [to=QUEUE], cancel SOURCE task=T, tasks SOURCE [limit=N].
+// taskCommand parses the move task commands of a script: start SOURCE task=T [to=QUEUE] [rate=N] [limit=N], redrive
+// SOURCE task=T seq=N body=N [to=QUEUE], cancel SOURCE task=T, tasks SOURCE [limit=N].
 func taskCommand(t *testing.T, d *datadriven.TestData, q sqs.QueueKey) sqs.Command {
 	t.Helper()
 	if d.Cmd == "tasks" {
@@ -282,9 +280,8 @@ func (s *script) messageCommand(t *testing.T, d *datadriven.TestData, q sqs.Queu
 	return nil
 }
 
-// fifoEntry is an entry for one line of a send to a FIFO queue: GROUP/BODY or
-// BODY. Its message has a number of its own. Without id=, the deduplication id
-// is the number, and with id=body there is none.
+// fifoEntry builds a FIFO send entry from an input line, GROUP/BODY or BODY, and gives the message a unique number.
+// That number is the default deduplication ID. With id=body, the entry has no deduplication ID.
 func (s *script) fifoEntry(q sqs.QueueKey, e sqs.SendEntry, line string) sqs.SendEntry {
 	if !sqs.IsFIFO(q.Name) {
 		return e
@@ -303,8 +300,8 @@ func (s *script) fifoEntry(q sqs.QueueKey, e sqs.SendEntry, line string) sqs.Sen
 	return e
 }
 
-// receipt finds a receipt by its label: the sequence number and the number of
-// the receive, and "QUEUE/" before it when it is another queue's.
+// receipt looks up a receipt by its script label, which consists of the sequence number and the receive number. A
+// "QUEUE/" prefix selects another queue's receipt.
 func (s *script) receipt(t *testing.T, q sqs.QueueKey, label string) sqs.Receipt {
 	t.Helper()
 	if !strings.Contains(label, "/") {
@@ -488,7 +485,7 @@ func (s *script) peek(t *testing.T, d *datadriven.TestData) string {
 	return b.String()
 }
 
-// queueArg is the first argument, when it has no value; else q.
+// queueArg returns the queue named by the first argument if that is a bare word, and otherwise the queue "q".
 func queueArg(d *datadriven.TestData) sqs.QueueKey {
 	if len(d.CmdArgs) > 0 && len(d.CmdArgs[0].Vals) == 0 {
 		return key(d.CmdArgs[0].Key)
@@ -496,9 +493,8 @@ func queueArg(d *datadriven.TestData) sqs.QueueKey {
 	return key("q")
 }
 
-// attributeArgs are the arguments Name=VALUE; those that are named tag.KEY are
-// tags. RedrivePolicy=TARGET:COUNT, RedriveAllowPolicy=allowAll, denyAll or
-// byQueue:SOURCE; - stands for an empty value.
+// attributeArgs parses Name=VALUE arguments as attributes, and tag.KEY=VALUE as tags. "-" means an empty value.
+// Policies are abbreviated: RedrivePolicy=TARGET:COUNT, and RedriveAllowPolicy=allowAll, denyAll or byQueue:SOURCE.
 func attributeArgs(t *testing.T, d *datadriven.TestData) (attributes []sqs.Attribute, tags []sqs.Tag) {
 	t.Helper()
 	for _, arg := range d.CmdArgs {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestThawRefuses encodes states that cannot be, each with one thing wrong.
+// Thaw must reject each of these encoded states, which violate one invariant each.
 func TestThawRefuses(t *testing.T) {
 	for _, test := range []struct {
 		name  string
@@ -91,7 +91,7 @@ func TestThawRefuses(t *testing.T) {
 	}
 }
 
-// TestThawRefusesParts cuts an encoding at every byte, and adds one.
+// Thaw must reject an encoding that is truncated at any byte or has an extra byte.
 func TestThawRefusesParts(t *testing.T) {
 	s, _ := damageable(t)
 	data := s.Freeze().AppendTo(nil)

@@ -8,8 +8,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestValidText tries every character class at every place of a word, since
-// text is looked at eight bytes at a time.
+// TestValidText tries every character class at every offset in a word, because text is validated eight bytes at a time.
 func TestValidText(t *testing.T) {
 	for _, tt := range []struct {
 		text string

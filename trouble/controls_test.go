@@ -15,7 +15,7 @@ func park(q *sqs.Checkup) {
 	q.OldestSentAt, q.Poison, q.Activity.LastReceiveAt = sent, sqs.PoisonCensus{Count: 1, OldestSentAt: sent}, now
 }
 
-// parkBeside is park in a queue that has a visible message in another group, and has had no receives for some time.
+// parkBeside calls park and adds a visible message in another group. idle is the time since the last receive.
 func parkBeside(q *sqs.Checkup, age, idle time.Duration) {
 	park(q)
 	q.Visible, q.OldestUnparkedAt, q.Activity.LastReceiveAt = 1, now.Add(-age), now.Add(-idle)

@@ -12,7 +12,7 @@ import (
 
 func TestEveryCauseOfADropHasAFinding(t *testing.T) {
 	for cause := range (loss.Totals{}).All {
-		if cause == loss.NoSuchBus { // its subject is an account
+		if cause == loss.NoSuchBus { // this cause concerns an account, not a single resource
 			continue
 		}
 		w, subject := newWorld(), trouble.Subject{Type: trouble.TopicSubject, Account: own, Name: "t"}

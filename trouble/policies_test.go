@@ -49,7 +49,7 @@ func TestPolicyFindings(t *testing.T) {
 		{ofQueue(resourcePolicy("Deny", offset), false), "critical topic-kept-out q", "A Deny statement"},
 		{ofQueue(resourcePolicy("Deny", invalid), false), "warning policy-cannot-match q", "127.0.0.0/33"},
 		{ofQueue(resourcePolicy("Allow", `"ArnEquals":{"aws:SourceArn":"orders"}`), false), "warning policy-cannot-match q", `"orders"`},
-		{ofTopic(resourcePolicy("Deny", tagged)), "", ""}, // clients have always had that key
+		{ofTopic(resourcePolicy("Deny", tagged)), "", ""}, // this condition key has always been set for clients
 		{ofTopic(resourcePolicy("Deny", offset)), "critical legacy-policy-may-deny t", "+0000"},
 		{identities(4, denyAll), "critical legacy-policy-may-deny p", "sqs:ListQueues is evaluated against arn:aws:sqs:eu-west-1:" + own + ":"},
 		{identities(5, denyAll), "", ""},

@@ -20,8 +20,8 @@ const (
 	now        = sqs.Time(1_800_000_000_000)
 )
 
-// world has nothing wrong with it: a node, and a topic that sends to a queue, both with
-// the same dead-letter queue.
+// world is a healthy test cluster: one node, and a topic that delivers to a queue. The subscription and the queue share
+// a dead-letter queue.
 type world struct {
 	trouble.Facts
 	node   *trouble.Node
@@ -60,7 +60,7 @@ func (w *world) limit(account string, stored, maxMessages, maxQueueMessages int)
 	w.Storage = map[string]trouble.Storage{account: {Messages: stored, MaxMessages: maxMessages, MaxQueueMessages: maxQueueMessages}}
 }
 
-// wait gives a queue one visible message of that age.
+// wait gives a queue one visible message of the given age.
 func wait(q *sqs.Checkup, age time.Duration) {
 	q.Visible, q.OldestSentAt, q.NextExpiry = 1, now.Add(-age), now.Add(q.Retention-age)
 }
@@ -81,8 +81,8 @@ func TestRules(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		change func(*world)
-		want   string // kinds and subjects, in order
-		says   string // in text or command of the first
+		want   string // kinds and subjects of the expected findings, in order
+		says   string // substring of the first finding's text or command
 	}{
 		{"all is well", func(*world) {}, "", ""},
 		{"not ready", func(w *world) { w.node.Ready, w.node.Reasons = false, []string{"no leader"} }, "not-ready n1", "no leader"},
@@ -228,7 +228,7 @@ func TestSinceFirstSeen(t *testing.T) {
 	}
 }
 
-// crowd has 10,000 unread queues without a dead-letter queue, each with a topic and a policy.
+// crowd returns a world with 10,000 unconsumed queues, each with a topic and a policy but no dead-letter queue.
 func crowd() *world {
 	w := newWorld()
 	for i := range 10_000 {

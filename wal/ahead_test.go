@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// settle waits until no zeros are on their way.
+// settle waits for any background zero-fill of the log file to finish.
 func settle(t *testing.T, l *Log) {
 	t.Helper()
 	l.writing.Lock()
@@ -26,7 +26,7 @@ func settle(t *testing.T, l *Log) {
 	}
 }
 
-// copyDir copies what a log has on disk, as a kill of its process would leave it.
+// copyDir copies an open log's files, which yields what killing the process would leave on disk.
 func copyDir(t *testing.T, dir string) string {
 	t.Helper()
 	copied := filepath.Join(t.TempDir(), "wal")
@@ -36,8 +36,8 @@ func copyDir(t *testing.T, dir string) string {
 	return copied
 }
 
-// killedLog is a log of entries 1 to last that was killed, so that zeros are
-// behind its records, its only file, and where the records end.
+// killedLog creates a log of entries 1 to last as a killed process leaves it, with zero-fill after the records. It
+// returns the directory, the only segment file, and the offset at which the records end.
 func killedLog(t *testing.T, last uint64, size int) (dir, path string, end int) {
 	t.Helper()
 	l := openLog(t, filepath.Join(t.TempDir(), "wal"), LogOptions{SegmentSize: 16 << 10})
@@ -83,9 +83,8 @@ func TestZerosAheadOfRecords(t *testing.T) {
 	}
 }
 
-// Records catch up with zeros that are on their way, segments begin, the back is
-// truncated: whenever the process is killed, the next one finds all, and has
-// nothing to say about it.
+// TestKilledWithZerosAhead simulates kills while records catch up with the zero-fill, new segments start and the tail
+// is truncated. Each restart must find every entry and log no warning.
 func TestKilledWithZerosAhead(t *testing.T) {
 	var said bytes.Buffer
 	options := LogOptions{Key: testKey, SegmentSize: 1 << 20, RingBytes: 1, Logger: slog.New(slog.NewTextHandler(&said, nil))}
@@ -93,7 +92,7 @@ func TestKilledWithZerosAhead(t *testing.T) {
 	var all []*raft.Log
 	for i, size := range []int{10, 200_000, 5, 300_000, 450_000, 400_000, 20, 90_000, 700_000, 1_300_000, 7} {
 		last := uint64(len(all))
-		if i == 7 { // entries of a leader that is none any more
+		if i == 7 { // truncate the entries of a deposed leader
 			last -= 3
 			if err := l.DeleteRange(last+1, last+3); err != nil {
 				t.Fatal(err)
@@ -137,10 +136,9 @@ func TestTornRecordBeforeZeros(t *testing.T) {
 	}
 }
 
-// The zeros behind an acknowledged record are no reason to take a flip in it for a
-// torn tail.
+// A bit flip in an acknowledged record must not be mistaken for a torn tail just because zero-fill follows it.
 func TestBitFlipBeforeZerosIsRefused(t *testing.T) {
-	for _, size := range []int{201, 0} { // an empty entry has a header that ends in zeros
+	for _, size := range []int{201, 0} { // an empty entry's header ends in zeros
 		dir, path, end := killedLog(t, 3, size)
 		whole := read(t, path)
 		start := len(segmentOf(entries(1, 2, 1, size)))
@@ -158,9 +156,8 @@ func TestBitFlipBeforeZerosIsRefused(t *testing.T) {
 	}
 }
 
-// The disk writes the sectors of a batch in any order: all of it is cut off if one
-// is missing, since nothing of it was acknowledged. A hole before a later batch is
-// damage.
+// A disk can write a batch's sectors in any order. If one is missing, recovery truncates the log at the torn record,
+// which is safe because the batch was never acknowledged. A hole that is followed by a later batch is corruption.
 func TestTornBatch(t *testing.T) {
 	const size = 3000
 	before := segmentOf(entries(1, 2, 1, size))
@@ -188,8 +185,7 @@ func TestTornBatch(t *testing.T) {
 	}
 }
 
-// Records that would reach zeros on their way wait for them, or the zeros would come
-// later and be in their place.
+// A write that overlaps an in-progress zero-fill must wait for it, or the zeros could overwrite the records.
 func TestRecordsWaitForZerosOnTheirWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := openLog(t, filepath.Join(t.TempDir(), "wal"), LogOptions{})
@@ -198,10 +194,10 @@ func TestRecordsWaitForZerosOnTheirWay(t *testing.T) {
 		a, zerosWritten := l.engine.(*tidwall).ahead, make(chan struct{})
 		size := int64(len(segmentOf(entries(2, 2, 1, 100))))
 		a.done, a.next = zerosWritten, l.Bytes()+2*size-1
-		store(t, l, entries(2, 2, 1, 100)) // before the zeros
+		store(t, l, entries(2, 2, 1, 100)) // ends before the range being zero-filled
 		var stored atomic.Bool
 		go func() {
-			store(t, l, entries(3, 3, 1, 100)) // a byte too long
+			store(t, l, entries(3, 3, 1, 100)) // overlaps the zero-fill by one byte
 			stored.Store(true)
 		}()
 		synctest.Wait()
@@ -216,8 +212,7 @@ func TestRecordsWaitForZerosOnTheirWay(t *testing.T) {
 	})
 }
 
-// A log that has failed writes no zeros any more once it is closed: another one may be
-// open by then.
+// Close must wait for the zero-fill even if the log has failed, because another Log may open the files afterward.
 func TestCloseOfAFailedLogWaitsForZeros(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := openLog(t, filepath.Join(t.TempDir(), "wal"), LogOptions{})
@@ -251,7 +246,7 @@ func TestNoRoomForZeros(t *testing.T) {
 	checkBounds(t, next, 1, 99)
 }
 
-// A process that has no descriptor left for the zeros goes on without.
+// The log keeps working without zero-fill if the process is out of file descriptors.
 func TestNoDescriptorForZeros(t *testing.T) {
 	l := openLog(t, filepath.Join(t.TempDir(), "wal"), LogOptions{})
 	store(t, l, entries(1, 1, 1, 100))

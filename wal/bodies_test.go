@@ -22,7 +22,7 @@ func bodyOf(number uint64, size int) []byte {
 	return bytes.Repeat([]byte{byte(number), byte(number >> 8), byte(number >> 16)}, size/3+1)[:size]
 }
 
-// ranges is pairs of first and count.
+// ranges returns an iterator over its arguments, taken as (first, count) pairs.
 func ranges(pairs ...uint64) iter.Seq2[uint64, uint64] {
 	return func(yield func(first, count uint64) bool) {
 		for i := 0; i < len(pairs); i += 2 {
@@ -52,7 +52,7 @@ func checkGone(t *testing.T, b *Bodies, number uint64) {
 	}
 }
 
-// heldBy is the size of all bodies in memory, in bytes.
+// heldBy returns the total size of the bodies in memory, in bytes.
 func heldBy(b *Bodies) int64 { return b.open.bytes + sumSizes(b.closed) }
 
 func checkSizes(t *testing.T, b *Bodies, pending, held int64) {
@@ -68,7 +68,7 @@ func TestWriteLiveFreesDeadBodies(t *testing.T) {
 		b.Append(n, bodyOf(n, 100))
 	}
 	b.CloseChunk()
-	b.CloseChunk() // nothing is open
+	b.CloseChunk() // a no-op, because the open chunk is empty
 	b.Append(1001, bodyOf(1001, 100))
 	checkSizes(t, b, 100_100, 100_100)
 	pinned, _ := b.Pin(5)
@@ -161,7 +161,7 @@ func TestBodiesMisuse(t *testing.T) {
 func TestWriteLiveFailsAndIsRepeated(t *testing.T) {
 	b := NewBodies()
 	for n := range uint64(300) {
-		b.Append(n, bodyOf(n, 50_000)) // several packed chunks
+		b.Append(n, bodyOf(n, 50_000)) // large enough to fill several packed chunks
 		if n%90 == 0 {
 			b.CloseChunk()
 		}
@@ -239,8 +239,8 @@ func TestDamagedStreamIsRefused(t *testing.T) {
 	refused("number beyond the state", append(frame(3, nil), end(1)...))
 }
 
-// TestBodiesAgainstMap runs random rounds of appending, dying and snapshots,
-// and compares every body and the stream with a map.
+// TestBodiesAgainstMap runs random rounds of appends, deletions and snapshots, and compares every body and the snapshot
+// stream with a map.
 func TestBodiesAgainstMap(t *testing.T) {
 	for seed := range testenv.Size[uint64](t, 1, 6, 6) {
 		random := rand.New(rand.NewPCG(seed, 2))
@@ -283,7 +283,7 @@ func TestBodiesAgainstMap(t *testing.T) {
 	}
 }
 
-// liveOf gives numbers as ranges.
+// liveOf returns the keys of want as sorted (first, count) ranges.
 func liveOf(want map[uint64]int) iter.Seq2[uint64, uint64] {
 	return func(yield func(first, count uint64) bool) {
 		numbers := slices.Sorted(maps.Keys(want))
@@ -319,7 +319,7 @@ func compareBodies(t *testing.T, b *Bodies, want map[uint64]int, next uint64) {
 	}
 }
 
-// One live message must not keep the log entry that it came with.
+// One live body must not keep its whole log entry in memory.
 func TestPackedBodiesDoNotReferToEntries(t *testing.T) {
 	b := NewBodies()
 	entry := bytes.Repeat([]byte{1}, 256<<10)
@@ -339,8 +339,7 @@ func TestPackedBodiesDoNotReferToEntries(t *testing.T) {
 	}
 }
 
-// Many small leftovers are merged, so that their number does not grow with
-// the number of snapshots.
+// Small chunks of surviving bodies are merged, so that the chunk count does not grow with the number of snapshots.
 func TestLeftoversAreMerged(t *testing.T) {
 	b := NewBodies()
 	var live []uint64
@@ -360,8 +359,7 @@ func TestLeftoversAreMerged(t *testing.T) {
 	checkBody(t, b, 4950, 1000)
 }
 
-// A Restore may come while a snapshot is written; the snapshot is of the
-// state before.
+// A Restore can happen while a snapshot is being written. The snapshot must still contain the earlier state.
 func TestGenerationChangesDuringWriteLive(t *testing.T) {
 	b := NewBodies()
 	for n := range uint64(300) {
@@ -401,10 +399,10 @@ func TestGenerationChangesDuringWriteLive(t *testing.T) {
 	checkGone(t, b, 260)
 }
 
-// TestBodiesConcurrently has readers and an appender beside WriteLive; it is
-// for the race detector, and for bodies that vanish while they are replaced.
+// TestBodiesConcurrently runs readers and an appender concurrently with WriteLive. It looks for data races, and for
+// bodies that disappear while their chunks are replaced.
 func TestBodiesConcurrently(t *testing.T) {
-	const total, keep = 30_000, 7 // every seventh body lives
+	const total, keep = 30_000, 7 // every seventh body stays live
 	b := NewBodies()
 	var group sync.WaitGroup
 	appended := make(chan uint64, 64)

@@ -16,11 +16,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// smallLimits make segments of a few kilobytes.
+// smallLimits limits body segments to a few kilobytes.
 var smallLimits = segmentLimits{bytes: 4000, bodies: 50, small: 1000, merge: 8000}
 
-// bodyNode is Segments and Snapshots as a node has them, and a machine that
-// knows the live bodies and their sizes.
+// bodyNode is a test fixture that combines Segments and Snapshots as a node does, with a fake state machine that tracks
+// the live bodies and their sizes.
 type bodyNode struct {
 	*Segments
 	snapshots *Snapshots
@@ -28,10 +28,10 @@ type bodyNode struct {
 	index     uint64
 }
 
-// bodyMachine is the state of a bodyNode.
+// bodyMachine is the fake state machine of a bodyNode.
 type bodyMachine struct {
 	Next uint64
-	Live map[uint64]int // number → size
+	Live map[uint64]int // body size by body number
 }
 
 // openNode opens a node in dir and restores its newest snapshot.
@@ -53,7 +53,7 @@ func openNode(dir string, f files, limits segmentLimits) (*bodyNode, error) {
 	return n, n.restore()
 }
 
-// quickFiles do not wait for the disk.
+// quickFiles is a file system that skips syncs, for speed.
 type quickFiles struct{ osFiles }
 
 func (f quickFiles) create(path string) (file, error) {
@@ -77,7 +77,7 @@ func mustOpenNode(t testing.TB, dir string) *bodyNode {
 	return n
 }
 
-// restore makes the newest snapshot, if there is one, the node's state.
+// restore loads the node's state from its newest snapshot, if there is one.
 func (n *bodyNode) restore() error {
 	list, err := n.snapshots.List()
 	if err != nil || len(list) == 0 {
@@ -92,7 +92,7 @@ func (n *bodyNode) restore() error {
 	if own, ok := r.(interface{ StateReader() io.ReadCloser }); ok {
 		source = own.StateReader()
 	}
-	decoder := json.NewDecoder(oneByteReader{source}) // which reads no byte too many
+	decoder := json.NewDecoder(oneByteReader{source}) // oneByteReader keeps the decoder from reading past the JSON
 	var m bodyMachine
 	if err := decoder.Decode(&m); err != nil {
 		return err
@@ -110,7 +110,7 @@ type oneByteReader struct{ io.Reader }
 
 func (r oneByteReader) Read(p []byte) (int, error) { return r.Reader.Read(p[:min(len(p), 1)]) }
 
-// append appends count bodies of a size.
+// append appends count bodies of size bytes each.
 func (n *bodyNode) append(count, size int) {
 	for range count {
 		n.Append(n.machine.Next, bodyOf(n.machine.Next, size))
@@ -119,12 +119,12 @@ func (n *bodyNode) append(count, size int) {
 	}
 }
 
-// kill makes bodies dead for which dead is true.
+// kill removes from the live set every body for which dead returns true.
 func (n *bodyNode) kill(dead func(number uint64) bool) {
 	maps.DeleteFunc(n.machine.Live, func(number uint64, _ int) bool { return dead(number) })
 }
 
-// begin writes a snapshot but for the end of it.
+// begin writes a snapshot and returns its sink without closing it.
 func (n *bodyNode) begin() (raft.SnapshotSink, error) {
 	n.index++
 	n.CloseChunk()
@@ -160,8 +160,7 @@ func mustSnapshot(t testing.TB, n *bodyNode) {
 	}
 }
 
-// check finds live bodies that cannot be read, and files that should not be
-// there.
+// check returns an error if a live body is missing or does not read back correctly.
 func (n *bodyNode) check() error {
 	for number, size := range n.machine.Live {
 		read, found := n.Pin(number)
@@ -178,7 +177,7 @@ func (n *bodyNode) check() error {
 	return nil
 }
 
-// checkFiles finds files that are not those of the newest snapshot.
+// checkFiles returns an error unless the segment files on disk are those of the newest snapshot.
 func (n *bodyNode) checkFiles() error {
 	found, err := os.ReadDir(n.dir)
 	if err != nil {
@@ -206,7 +205,7 @@ func mustCheck(t testing.TB, n *bodyNode) {
 	}
 }
 
-// every is all numbers of which the rest of a division is in rests.
+// every returns a predicate that reports whether a number modulo divisor is in rests.
 func every(divisor uint64, rests ...uint64) func(uint64) bool {
 	return func(number uint64) bool { return slices.Contains(rests, number%divisor) }
 }

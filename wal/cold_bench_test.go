@@ -11,9 +11,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// BenchmarkColdRead receives ten bodies of 1 KiB at a time, after a restart with
-// a cold page cache, from a disk on which 100 queues have sent by turns, ten
-// messages or one at a time: of one queue after the other, and of all by turns.
+// BenchmarkColdRead reads 1 KiB bodies, ten at a time, after a restart with a cold page cache. The bodies model 100
+// queues that sent in rotation, in batches of ten or one. They are read queue by queue, or in rotation.
 func BenchmarkColdRead(b *testing.B) {
 	const count = 200_000
 	dir := b.TempDir()
@@ -28,7 +27,7 @@ func BenchmarkColdRead(b *testing.B) {
 	}
 	for _, order := range []struct {
 		name   string
-		number func(i uint64) uint64 // the i-th body that is read, from 0 on
+		number func(i uint64) uint64 // returns the i-th body to read, counting from 0
 	}{
 		{"one queue alone", func(i uint64) uint64 { return i }},
 		{"one of 100, sent by tens", func(i uint64) uint64 { return spread(i, count, 10) }},
@@ -68,15 +67,15 @@ func BenchmarkColdRead(b *testing.B) {
 	}
 }
 
-// spread is the i-th of so many bodies when queue after queue of 100 is read that
-// have sent so many messages at a time by turns.
+// spread returns the i-th of count bodies when 100 queues are read one after another, given that the queues sent in
+// rotation, batch messages at a time.
 func spread(i, count, batch uint64) uint64 {
 	each := count / 100
 	queue, at := i/each, i%each
 	return at/batch*batch*100 + queue*batch + at%batch
 }
 
-// ownReads is what this process has read from disks, and the number of its calls.
+// ownReads returns the bytes that this process has read from disk, and its number of read system calls.
 func ownReads(b *testing.B) (size, calls int64) {
 	data, err := os.ReadFile("/proc/self/io")
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 	"holdfast.internal/internal/lib/encryption"
 )
 
-// testKey is the key with which the helpers of this package's tests open their stores.
-// It is nil except under useKey, so no test may be parallel.
+// testKey is the encryption key with which this package's tests open their stores. It is nil unless useKey sets it.
+// Because it is global, no test may run in parallel.
 var testKey *encryption.Key
 
 func useKey(t *testing.T, key *encryption.Key) {
@@ -48,7 +48,7 @@ func encrypted(test func(*testing.T)) func(*testing.T) {
 	}
 }
 
-// TestEncrypted repeats the tests of durability and damage on encrypted stores.
+// TestEncrypted repeats the durability and corruption tests on encrypted stores.
 func TestEncrypted(t *testing.T) {
 	for _, test := range []func(*testing.T){
 		// Round trips.
@@ -76,7 +76,7 @@ func TestEncrypted(t *testing.T) {
 	}
 }
 
-// recordingFiles keeps every byte that is written, so that temporary files count too.
+// recordingFiles is a file system that records every byte written, including to temporary files.
 type recordingFiles struct {
 	quickFiles
 	written map[string]*bytes.Buffer // by path
@@ -100,12 +100,11 @@ func (f recordingFile) Write(p []byte) (int, error) {
 	return f.file.Write(p)
 }
 
-// Every way in which data reaches the disk leaves plaintext in a plain store, and none in an
-// encrypted one.
+// Every write path must leave plaintext on disk in an unencrypted store, and none in an encrypted store.
 func TestPlaintextOnDisk(t *testing.T) {
 	const marker = "card 4111-1111"
 	body := func(number uint64) string { return string(bodyOf(number, 9)) }
-	// A step calls its last argument to forget what has been written so far.
+	// A step can call its last argument to discard the writes recorded so far.
 	withNode := func(step func(*testing.T, *bodyNode, func())) func(*testing.T, string, recordingFiles) {
 		return func(t *testing.T, dir string, f recordingFiles) {
 			n, err := openNode(dir, f, smallLimits)
@@ -121,7 +120,7 @@ func TestPlaintextOnDisk(t *testing.T) {
 			l := openLog(t, filepath.Join(dir, LogDir), LogOptions{files: f})
 			e.Index = 1
 			store(t, l, []*raft.Log{&e, entry(2, 1, 10)})
-			if !truncate { // the engine writes its own files
+			if !truncate { // the engine bypasses recordingFiles, so read its file directly
 				f.written["log"] = bytes.NewBuffer(read(t, segmentPaths(t, l.dir)[0]))
 			} else if err := l.DeleteRange(2, 2); err != nil {
 				t.Fatal(err)
@@ -187,7 +186,7 @@ func TestPlaintextOnDisk(t *testing.T) {
 	}
 }
 
-// receiveDamaged sends n the snapshot of a plain node whose body 10 is damaged.
+// receiveDamaged sends n a snapshot from an unencrypted node whose body 10 is corrupt.
 func receiveDamaged(t *testing.T, n *bodyNode, _ func()) {
 	t.Run("plain sender", func(t *testing.T) {
 		useKey(t, nil)
@@ -195,7 +194,7 @@ func receiveDamaged(t *testing.T, n *bodyNode, _ func()) {
 	})
 }
 
-// A snapshot stream does not tell whether its sender encrypts.
+// A snapshot stream is the same whether or not the sender encrypts its data at rest.
 func TestTransferBetweenPlainAndEncryptedNodes(t *testing.T) {
 	var streams [][]byte
 	var from *bodyNode
@@ -224,7 +223,7 @@ func TestTransferBetweenPlainAndEncryptedNodes(t *testing.T) {
 	}
 }
 
-// storedEntries are the entries of a log's first file, as they are stored.
+// storedEntries returns the entries in the log's first segment file, without decrypting them.
 func storedEntries(t *testing.T, dir string) (stored []*raft.Log) {
 	t.Helper()
 	scanRecords(read(t, segmentPaths(t, dir)[0]), 1, func(e *raft.Log) error {
@@ -248,7 +247,7 @@ func TestRewrittenEntryHasAnotherNonce(t *testing.T) {
 	}
 }
 
-// Each change is to the last entry, where it must not be taken for a torn tail.
+// Each case tampers with the last entry, where the damage must not be mistaken for a torn tail.
 func TestChangedEntryWithCorrectChecksumIsRejected(t *testing.T) {
 	for name, change := range map[string]func(previous, last *raft.Log){
 		"data of another entry":       func(previous, last *raft.Log) { last.Data = previous.Data },
@@ -301,7 +300,7 @@ func TestChangedEntryWithCorrectChecksumIsRejected(t *testing.T) {
 	}
 }
 
-// nodeDir is a data directory with a log, and a snapshot of a bodyNode with 20 bodies.
+// nodeDir creates a data directory with a log and the snapshot of a bodyNode with 20 bodies.
 func nodeDir(t *testing.T) (string, *bodyNode) {
 	t.Helper()
 	dir := t.TempDir()
@@ -383,7 +382,7 @@ func TestChangedStateWithCorrectChecksumsIsRejected(t *testing.T) {
 	}
 }
 
-// The directory has leftovers of a crash, which a start with the right key would remove.
+// The directory contains leftovers from a crash, which only a start with the right key may remove.
 func TestKeyMismatchChangesNothing(t *testing.T) {
 	for _, tt := range []struct {
 		name           string

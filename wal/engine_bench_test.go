@@ -14,16 +14,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// benchSegments is the length of the log in BenchmarkEngines.
+// benchSegments is the length of the log in BenchmarkEngines, in segments.
 const benchSegments = 4
 
-// directEngine is the write path of an engine that keeps no segment in memory. It
-// writes the same bytes as tidwall/wal, with the same syncs, and cannot read them.
+// directEngine is a write-only prototype of a log engine that keeps no segment in memory. It writes the same bytes as
+// tidwall/wal, with the same syncs.
 type directEngine struct {
-	*tidwall // for its table of segments, its zeros and its sync
+	*tidwall // provides the segment table, zero-fill and sync
 	file     *os.File
 	frames   []byte
-	recycles bool // the oldest file becomes the next one, which then needs no zeros
+	recycles bool // reuse the oldest file as the next segment, which avoids the zero-fill
 }
 
 func openDirect(recycles bool) func(string, []segment, uint64, int, files) (engine, error) {
@@ -71,8 +71,8 @@ func (d *directEngine) flush() error {
 
 func (d *directEngine) close() error { return errors.Join(d.file.Close(), d.tidwall.close()) }
 
-// BenchmarkEngines shows what another engine could gain over tidwall/wal, with the
-// entries of one client, of many, and of many that send batches.
+// BenchmarkEngines measures what another engine could gain over tidwall/wal. The entry sizes model one client, many
+// clients, and many clients sending batches.
 func BenchmarkEngines(b *testing.B) {
 	for _, size := range []int{1 << 10, 32 << 10, 256 << 10} {
 		b.Run(fmt.Sprint(size, "/tidwall"), func(b *testing.B) { benchmarkEngine(b, size, LogOptions{}) })

@@ -15,8 +15,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// failing opens a log with entries 1 to 50 in many segments, of which the
-// engine's next call of that name fails, and collects the calls of Fatal.
+// failing opens a log with entries 1 to 50 in many segments, and makes the engine's next call with the given name fail.
+// The errors passed to Fatal are collected in fatal.
 func failing(t *testing.T, call string) (l *Log, e *faultyEngine, fatal *[]error) {
 	t.Helper()
 	e, fatal = &faultyEngine{}, new([]error)
@@ -75,8 +75,7 @@ func TestFirstErrorStopsTheLog(t *testing.T) {
 	}
 }
 
-// shiftedEngine reads the record beside the one that is asked for, as an engine
-// does whose table of places is wrong.
+// shiftedEngine returns the record next to the requested one, like an engine with a wrong offset table.
 type shiftedEngine struct{ engine }
 
 func (e shiftedEngine) read(index uint64) ([]byte, error) { return e.engine.read(index + 1) }
@@ -92,8 +91,8 @@ func TestIntactRecordOfAnotherIndexIsRefused(t *testing.T) {
 	}
 }
 
-// Entries that were durable before the failure stay readable from memory, so
-// that raft, which panics when it cannot read, lets Fatal end the process.
+// Entries that were durable before a failure stay readable from memory. Otherwise raft would panic on the failed read
+// before Fatal can exit the process.
 func TestRecentEntriesOutliveAFailure(t *testing.T) {
 	l, _, _ := failing(t, "sync")
 	if err := l.StoreLogs(entries(51, 51, 1, 10)); err == nil {
@@ -118,7 +117,7 @@ func TestFatalMayUseTheLog(t *testing.T) {
 	}
 }
 
-// hangingEngine is a disk on which a sync takes until told otherwise.
+// hangingEngine is an engine whose sync blocks until the test releases it.
 type hangingEngine struct {
 	engine
 	syncing, release chan struct{}
@@ -171,10 +170,8 @@ func TestReadersDoNotWaitForADiskThatHangs(t *testing.T) {
 	}
 }
 
-// TestFileSizeLimit fills the disk, as far as one process can: a write beyond
-// RLIMIT_FSIZE is cut short with EFBIG. The process that met it must have
-// stopped, and the next one must find what was acknowledged and no more than
-// what was written.
+// TestFileSizeLimit simulates a full disk with RLIMIT_FSIZE, which cuts a write short with EFBIG. The process must stop
+// writing, and a restart must find every acknowledged entry and nothing that was never written.
 func TestFileSizeLimit(t *testing.T) {
 	const variable = "WAL_TEST_FILE_SIZE_LIMIT"
 	if dir := os.Getenv(variable); dir != "" {
@@ -239,7 +236,7 @@ func fillUntilRefused(dir string) {
 	if err := syscall.Setrlimit(syscall.RLIMIT_FSIZE, &old); err != nil {
 		panic(err)
 	}
-	for range 3 { // there is room again, and still nothing may be written
+	for range 3 { // the failed log must reject writes even though there is space again
 		if l.StoreLogs(entries(acked+1, acked+1, 9, 1000)) == nil {
 			retries++
 		}
@@ -247,8 +244,8 @@ func fillUntilRefused(dir string) {
 	fmt.Printf("\nresult %d %d %d\n", acked, fatal, retries)
 }
 
-// TestPowerCutDuringReset cuts the power after each call that a reset makes:
-// the next start finds all of the old log or the empty new one.
+// TestPowerCutDuringReset cuts the power after each file system call of a log reset. The next start must find either
+// the complete old log or the empty new one.
 func TestPowerCutDuringReset(t *testing.T) {
 	whole := writeLog(t, 30, 200, 2000)
 	outcomes := map[uint64]int{}
@@ -261,7 +258,7 @@ func TestPowerCutDuringReset(t *testing.T) {
 		if err == nil && calls < f.count {
 			t.Fatal("the power cut was not noticed")
 		}
-		settle(t, l) // without power no zeros are written behind the next one's back
+		settle(t, l) // finish the background zero-fill, which must not write after the power cut
 		if cutErr := f.cut(); cutErr != nil {
 			t.Fatal(cutErr)
 		}

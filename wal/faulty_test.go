@@ -11,28 +11,28 @@ import (
 
 var errPower = errors.New("the power is gone")
 
-// faultyFiles is a file system of which the power fails after a number of
-// calls: later calls fail, and cut undoes what was not synced.
+// faultyFiles is a file system that simulates a power failure after a given number of calls. Later calls fail, and cut
+// undoes everything that was not synced.
 type faultyFiles struct {
 	osFiles
-	calls int // that still succeed; negative: all
-	count int // made so far
-	// undo holds, by directory, what takes back changes of names in it that
-	// were not synced; it is given the path that the directory has then.
+	calls int // number of calls that succeed; negative for unlimited
+	count int // number of calls made so far
+	// undo holds, per directory, functions that revert its unsynced name changes. Each function receives the
+	// directory's path at the time of the undo.
 	undo  map[string][]func(dir string) error
 	files []*faultyFile
-	// attic, if it is set, is where removed files are until the removal is
-	// durable. Else removals take effect at once.
+	// attic, if set, is a directory that holds removed files until their removal is durable. Otherwise removals are
+	// durable immediately.
 	attic   string
 	removed int
-	keep    bool // half of what was not synced is there after the cut
+	keep    bool // half of each file's unsynced bytes survive the power cut
 }
 
 func newFaultyFiles(calls int) *faultyFiles {
 	return &faultyFiles{calls: calls, undo: map[string][]func(dir string) error{}}
 }
 
-// next counts a call.
+// next counts a call, and returns errPower once the power has failed.
 func (f *faultyFiles) next() error {
 	f.count++
 	if f.calls >= 0 && f.count > f.calls {
@@ -79,7 +79,7 @@ func (f *faultyFiles) rename(from, to string) error {
 	f.change(to, func(dir string) error {
 		return os.Rename(filepath.Join(dir, filepath.Base(to)), filepath.Join(dir, filepath.Base(from)))
 	})
-	if inside, found := f.undo[from]; found { // a directory
+	if inside, found := f.undo[from]; found { // the renamed path is a directory with unsynced changes
 		delete(f.undo, from)
 		f.undo[to] = inside
 	}
@@ -122,7 +122,7 @@ func (f *faultyFiles) syncDir(path string) error {
 	return err
 }
 
-// cut is the end of the power: what was not synced is lost.
+// cut simulates the power loss by discarding everything that was not synced.
 func (f *faultyFiles) cut() error {
 	var errs []error
 	for _, file := range f.files {
@@ -135,7 +135,7 @@ func (f *faultyFiles) cut() error {
 		}
 		errs = append(errs, file.File.Close())
 	}
-	inner := func(a, b string) int { return len(b) - len(a) } // before the directory around them
+	inner := func(a, b string) int { return len(b) - len(a) } // sorts subdirectories before their parents
 	for _, dir := range slices.SortedFunc(maps.Keys(f.undo), inner) {
 		for _, takeBack := range slices.Backward(f.undo[dir]) {
 			if err := takeBack(dir); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -146,7 +146,7 @@ func (f *faultyFiles) cut() error {
 	return errors.Join(errs...)
 }
 
-// faultyFile knows how much of it is durable.
+// faultyFile is a file that tracks how many of its bytes are synced.
 type faultyFile struct {
 	*os.File
 	files           *faultyFiles
@@ -170,16 +170,16 @@ func (f *faultyFile) Sync() error {
 	return nil
 }
 
-// Close keeps the file open for cut.
+// Close leaves the file open, so that cut can still truncate it.
 func (f *faultyFile) Close() error { return nil }
 
 var errDisk = errors.New("the disk says no")
 
-// faultyEngine fails one of its calls.
+// faultyEngine is an engine that fails the call named by fail.
 type faultyEngine struct {
 	engine
-	fail string // the call
-	hits int    // how often it was made
+	fail string // name of the call that fails
+	hits int    // how often that call was made
 }
 
 func (e *faultyEngine) check(call string) error {

@@ -27,11 +27,11 @@ func TestCheckFormat(t *testing.T) {
 	}
 }
 
-// otherFormats are what other versions leave in a data directory (see dataDir).
+// otherFormats lists changes that make a data directory (see dataDir) look as if another release wrote it.
 var otherFormats = []struct {
 	name  string
 	apply func(dir string) error
-	want  string // in the error
+	want  string // substring of the expected error
 }{
 	{"a newer log", func(dir string) error {
 		return os.WriteFile(filepath.Join(dir, LogDir, formatFile), fmt.Appendf(nil, formatText, encryptedLogFormat+1), 0o600)
@@ -51,12 +51,12 @@ var otherFormats = []struct {
 	}, "stable.db: unsupported format: it has no format number, so it predates the first release"},
 	{"a newer snapshot", func(dir string) error {
 		return patchMeta(dir, func(meta map[string]any) {
-			meta["format"], meta["meta_checksum"] = encryptedMetaFormat+1, formatChecksum(7) // over fields that nobody knows here
+			meta["format"], meta["meta_checksum"] = encryptedMetaFormat+1, formatChecksum(7) // a newer format's checksum covers fields that this release does not know
 		})
 	}, "meta.json: unsupported format: format 3"},
 }
 
-// setStable changes the store of a node that does not run.
+// setStable modifies the stable store of a stopped node.
 func setStable(dir string, change func(*Stable) error) error {
 	s, err := OpenStable(filepath.Join(dir, StableFile))
 	if err != nil {
@@ -85,8 +85,8 @@ func patchMeta(dir string, change func(map[string]any)) error {
 	})
 }
 
-// TestOtherFormatsAreNoDamage: data of another version is refused as such, by what
-// opens it and by what only looks.
+// Data from another release must be rejected as an unsupported format, not as corruption, both when it is opened and
+// when it is only inspected.
 func TestOtherFormatsAreNoDamage(t *testing.T) {
 	for _, test := range otherFormats {
 		t.Run(test.name, func(t *testing.T) {
@@ -94,7 +94,7 @@ func TestOtherFormatsAreNoDamage(t *testing.T) {
 			if err := test.apply(dir); err != nil {
 				t.Fatal(err)
 			}
-			before := snapshotFiles(t, filepath.Join(dir, LogDir)) // bbolt writes whenever it is opened
+			before := snapshotFiles(t, filepath.Join(dir, LogDir)) // only the log, because bbolt writes on every open
 			_, logErr := OpenLog(filepath.Join(dir, LogDir), LogOptions{})
 			stable, stableErr := OpenStable(filepath.Join(dir, StableFile))
 			if stableErr == nil {
@@ -119,7 +119,7 @@ func TestOtherFormatsAreNoDamage(t *testing.T) {
 	}
 }
 
-// TestDamagedFormatIsDamage: a number that no version wrote there.
+// A format marker that no release wrote must be reported as corruption, not as an unsupported format.
 func TestDamagedFormatIsDamage(t *testing.T) {
 	dir := dataDir(t)
 	if err := os.WriteFile(filepath.Join(dir, LogDir, formatFile), []byte("holdfast r"), 0o600); err != nil {
@@ -136,8 +136,8 @@ func TestDamagedFormatIsDamage(t *testing.T) {
 	}
 }
 
-// TestPowerCutInANewLog at every call: what it leaves can be opened, and has what was
-// acknowledged.
+// TestPowerCutInANewLog cuts the power at every file system call of a new log. The log must then open, and contain
+// every acknowledged entry.
 func TestPowerCutInANewLog(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		for calls, whole := 0, false; !whole; calls++ {

@@ -10,11 +10,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// appendsInTurn is how many appends are measured before snapshots go on or stop.
+// appendsInTurn is the number of appends measured in each phase, with or without concurrent snapshots.
 const appendsInTurn = 100
 
-// BenchmarkLogFsync measures appends of 40 KiB to the log, by turns alone and
-// beside snapshots that write without end. An operation is a turn of each.
+// BenchmarkLogFsync measures 40 KiB log appends in alternating phases, without and with continuous snapshot writes. One
+// operation is one phase of each kind.
 func BenchmarkLogFsync(b *testing.B) {
 	dir := b.TempDir()
 	l, err := OpenLog(filepath.Join(dir, LogDir), LogOptions{Fatal: func(err error) { b.Error(err) }})
@@ -26,7 +26,7 @@ func BenchmarkLogFsync(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	w.gate.Lock() // alone
+	w.gate.Lock() // start with snapshots paused
 	var writing sync.WaitGroup
 	writing.Go(func() {
 		if err := w.run(); err != nil {
@@ -39,7 +39,7 @@ func BenchmarkLogFsync(b *testing.B) {
 			index++
 			e := entries(index, index, 1, 40<<10)
 			took = appendTimed(b, l, e, took)
-			if i < 10 { // the change of turns is not measured
+			if i < 10 { // discard the first samples after a phase change
 				took = took[:len(took)-1]
 			}
 		}
@@ -79,13 +79,12 @@ func quantileOf(took []time.Duration, q float64) time.Duration {
 	return took[int(float64(len(took)-1)*q)]
 }
 
-// endlessSnapshots takes snapshots with 64 MiB of new bodies, but for while
-// somebody has the gate.
+// endlessSnapshots continuously takes snapshots with 64 MiB of new bodies each. It pauses while gate is locked.
 type endlessSnapshots struct {
 	node    *bodyNode
 	gate    sync.Mutex
-	busy    time.Duration // with an open gate
-	written int64         // bytes of bodies in snapshots
+	busy    time.Duration // total time with gate unlocked
+	written int64         // body bytes written to snapshots
 }
 
 func newEndlessSnapshots(dir string) (*endlessSnapshots, error) {
@@ -102,7 +101,7 @@ func newEndlessSnapshots(dir string) (*endlessSnapshots, error) {
 	return w, nil
 }
 
-// run returns after the store was stopped.
+// run takes snapshots until the store is stopped.
 func (w *endlessSnapshots) run() error {
 	n, body := w.node, make([]byte, 1024)
 	for {

@@ -18,7 +18,7 @@ func (l lowerLayer) rename(from, to string) error {
 	return l.files.rename(from, to)
 }
 
-// Wherever a reset in place is interrupted, the log is whole or empty.
+// An in-place reset that is interrupted at any point must leave the log either complete or empty.
 func TestResetInPlaceInterrupted(t *testing.T) {
 	for _, powerFails := range []bool{false, true} {
 		for calls, done := 0, false; !done; calls++ {

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// sentSnapshot is the newest snapshot of a node as it travels to another one.
+// sentSnapshot is a node's newest snapshot in the form in which it is sent to another node.
 type sentSnapshot struct {
 	meta    *raft.SnapshotMeta
 	stream  []byte
@@ -44,8 +44,8 @@ func sendSnapshot(t *testing.T) sentSnapshot {
 	return sentSnapshot{meta, stream, from.machine}
 }
 
-// installCut has a node with a snapshot and a log of its own install another one,
-// of which so many calls to the file system succeed, and cuts the power.
+// installCut installs sent on a node that has its own snapshot and log, and cuts the power after the given number of
+// file system calls.
 func installCut(dir string, sent sentSnapshot, calls int, lateRemovals, keep bool) (made int, installed bool, err error) {
 	f := newFaultyFiles(-1)
 	f.keep = keep
@@ -68,7 +68,7 @@ func installCut(dir string, sent sentSnapshot, calls int, lateRemovals, keep boo
 	old := n.machine.Next
 	f.count, f.calls = 0, calls
 	promised := install(n, log, sent) == nil
-	if err := n.check(); err != nil { // the process lives on
+	if err := n.check(); err != nil { // the running process must still read every body
 		return 0, false, fmt.Errorf("before the restart: %w", err)
 	}
 	made = f.count
@@ -100,7 +100,7 @@ func installCut(dir string, sent sentSnapshot, calls int, lateRemovals, keep boo
 	return made, installed, errors.Join(n.check(), n.checkFiles())
 }
 
-// install is what raft does: staging, restoring, dropping the log.
+// install mimics raft's InstallSnapshot: it stores the snapshot, restores from it, and drops the log.
 func install(n *bodyNode, log *Log, sent sentSnapshot) error {
 	sink, err := n.snapshots.Create(1, sent.meta.Index, sent.meta.Term, sent.meta.Configuration, sent.meta.ConfigurationIndex, nil)
 	if err != nil {
@@ -118,8 +118,8 @@ func install(n *bodyNode, log *Log, sent sentSnapshot) error {
 	return log.DeleteRange(2, 30)
 }
 
-// TestPowerCutDuringInstall cuts the power after each call of an installation: the
-// next start finds the node as it was, with its log, or with the whole snapshot.
+// TestPowerCutDuringInstall cuts the power after each file system call of a snapshot installation. The next start must
+// find either the old state with its log, or the complete new snapshot.
 func TestPowerCutDuringInstall(t *testing.T) {
 	sent := sendSnapshot(t)
 	step := testenv.Size(t, 4, 1, 1)

@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// entry makes the entry that every test expects at index.
+// entry returns a log entry whose data is derived from index, so that tests can recompute it.
 func entry(index, term uint64, size int) *raft.Log {
 	data := bytes.Repeat([]byte{byte(index), byte(index >> 8), 0xA5}, size/3+1)[:size]
 	return &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data}
@@ -121,7 +121,7 @@ func TestRingHoldsTheNewestEntries(t *testing.T) {
 	check(201, 250)
 	push(251, 260)
 	check(201, 260)
-	push(400, 410) // a gap
+	push(400, 410) // leaves an index gap, which discards the older entries
 	check(400, 410)
 	r.push(entry(411, 1, 1<<20)) // larger than the ring
 	check(412, 411)
@@ -134,13 +134,13 @@ func TestRingHoldsTheNewestEntries(t *testing.T) {
 	}
 }
 
-// TestLogConcurrently is for the race detector: a leader's writer, its
-// replicators at several distances, the compaction and the watchdog.
+// TestLogConcurrently looks for data races between a leader's appends, replication at several lags, compaction and the
+// watchdog.
 func TestLogConcurrently(t *testing.T) {
 	const (
 		total  = 300
 		retain = 64 << 10
-		kept   = retain / 500 // entries of 400 bytes that are surely still there
+		kept   = retain / 500 // number of 400-byte entries that are certain to be retained
 	)
 	l := openLog(t, filepath.Join(t.TempDir(), "wal"), LogOptions{SegmentSize: 8 << 10, RingBytes: 16 << 10, RetainBytes: retain})
 	var stored atomic.Uint64
@@ -151,7 +151,7 @@ func TestLogConcurrently(t *testing.T) {
 				t.Error(err)
 			}
 			stored.Store(next + 2)
-			if next%99 == 1 { // a conflict: the last entry goes and comes again
+			if next%99 == 1 { // simulate a conflict: truncate the last entry and store it again
 				if err := errors.Join(l.DeleteRange(next+2, next+2), l.StoreLogs(entries(next+2, next+2, 1, 400))); err != nil {
 					t.Error(err)
 				}
@@ -168,7 +168,7 @@ func TestLogConcurrently(t *testing.T) {
 				}
 				err := l.GetLog(last-distance, &e)
 				if errors.Is(err, raft.ErrLogNotFound) && stored.Load() > last-distance+kept {
-					continue // the log went on between the look and the read
+					continue // the entry was compacted after last was read
 				}
 				if err != nil {
 					t.Errorf("get entry %d behind %d: %v", last-distance, last, err)
@@ -196,8 +196,7 @@ func TestLogConcurrently(t *testing.T) {
 	checkEntry(t, l, entry(total, 1, 400))
 }
 
-// BenchmarkStoreLogs stores one coalesced entry of 40 KiB, as a leader under
-// load does, and one of 1 KiB.
+// BenchmarkStoreLogs stores a 40 KiB entry, typical of group commit under load, and a 1 KiB entry.
 func BenchmarkStoreLogs(b *testing.B) {
 	for _, size := range []int{1 << 10, 40 << 10} {
 		b.Run(fmt.Sprintf("%d bytes", size), func(b *testing.B) {

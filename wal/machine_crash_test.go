@@ -16,18 +16,18 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// machineScript is a log of entries, made beside a machine in memory that is
-// never cut, and that machine's full digest after each of them.
+// machineScript is a prepared log, with the full digest after each entry. The digests come from an in-memory reference
+// machine that never loses power.
 type machineScript struct {
 	machine  *raftfsm.Machine
 	now      sqs.Time
 	entries  []*raft.Log
-	digests  []uint64 // by index
+	digests  []uint64 // full digest by log index
 	marks    []uint64 // indexes at which snapshots are taken
 	receipts map[sqs.QueueKey][]sqs.Receipt
 }
 
-// commandEntry is an entry of one command.
+// commandEntry returns a log entry that contains one command.
 func commandEntry(index uint64, now sqs.Time, c raftfsm.Command, bodies [][]byte) *raft.Log {
 	command, err := raftfsm.AppendCommand(nil, c, bodies)
 	if err != nil {
@@ -39,7 +39,7 @@ func commandEntry(index uint64, now sqs.Time, c raftfsm.Command, bodies [][]byte
 	}
 }
 
-// applied is the outcome of an entry of one command, which must not be an error.
+// applied applies a single-command entry and returns its outcome. It panics if the command fails.
 func applied(m *raftfsm.Machine, e *raft.Log) raftfsm.Outcome {
 	outcome := m.Apply(e).(*raftfsm.Applied).Outcomes[0]
 	if outcome.Err != nil {
@@ -76,7 +76,7 @@ func (s *machineScript) receive(q sqs.QueueKey, times int) {
 	}
 }
 
-// delete deletes what was received, but for every keep-th message.
+// delete deletes the received messages of q, except one in every keep.
 func (s *machineScript) delete(q sqs.QueueKey, keep int) {
 	c := sqs.DeleteMessageBatch{Queue: q}
 	for i, r := range s.receipts[q] {
@@ -93,15 +93,15 @@ func (s *machineScript) delete(q sqs.QueueKey, keep int) {
 
 func (s *machineScript) mark() { s.marks = append(s.marks, uint64(len(s.entries))) }
 
-// bootstrapEntry is the first command of a cluster.
+// bootstrapEntry returns the command that bootstraps a cluster.
 func bootstrapEntry() raftfsm.Form {
 	settings := raftfsm.DefaultSettings()
 	settings.ClusterID, settings.HandleKeys = "c", []raftfsm.HandleKey{{ID: 1}}
 	return raftfsm.Form{ClusterID: "c", Settings: settings}
 }
 
-// newMachineScript has three snapshots: the second one merges, the third one
-// merges and removes.
+// newMachineScript returns a script with three snapshots. The second merges body segments, and the third both merges
+// and removes some.
 func newMachineScript() *machineScript {
 	s := &machineScript{
 		machine: raftfsm.New(NewBodies(), nil).WithoutRecovery(), now: 1_700_000_000_000,
@@ -138,7 +138,7 @@ func newMachineScript() *machineScript {
 	return s
 }
 
-// machineNode is a machine on the stores of a data directory.
+// machineNode is a state machine backed by the stores of a data directory.
 type machineNode struct {
 	machine   *raftfsm.Machine
 	segments  *Segments
@@ -168,7 +168,7 @@ func openMachine(dir string, f files, limits segmentLimits) (*machineNode, error
 	return n, errors.Join(n.machine.Restore(r), r.Close())
 }
 
-// apply applies the entries that are missing up to an index.
+// apply applies the script's entries that the node has not yet applied, up to index last.
 func (n *machineNode) apply(s *machineScript, last uint64) {
 	for i := n.machine.AppliedIndex(); i < last; i++ {
 		n.machine.Apply(s.entries[i])
@@ -190,7 +190,7 @@ func (n *machineNode) snapshot() error {
 	return sink.Close()
 }
 
-// contentSink hashes what a snapshot for another node has: state and bodies.
+// contentSink hashes a snapshot as it would be sent to another node, with both state and bodies.
 type contentSink struct {
 	raft.SnapshotSink
 	sum *xxhash.Digest
@@ -198,8 +198,7 @@ type contentSink struct {
 
 func (s contentSink) Write(p []byte) (int, error) { return s.sum.Write(p) }
 
-// contents is the hash of a machine's state and of all live bodies, as they are
-// read.
+// contents returns a hash of a machine's state and of all its live bodies.
 func contents(m *raftfsm.Machine) (uint64, error) {
 	state, err := m.Snapshot()
 	if err != nil {
@@ -210,10 +209,9 @@ func contents(m *raftfsm.Machine) (uint64, error) {
 	return sink.sum.Sum64(), err
 }
 
-// TestDigestsAfterPowerCuts cuts the power after every call of a snapshot that
-// merges and of one that also removes: what the next start restores has the full
-// digest of a machine that was not cut, and so has it, with every body, after the
-// rest of the log.
+// TestDigestsAfterPowerCuts cuts the power after every file system call of two snapshots that merge and remove
+// segments. The restored state must have the same full digest as the reference machine. After the rest of the log is
+// applied, the digest and every body must match too.
 func TestDigestsAfterPowerCuts(t *testing.T) {
 	script := newMachineScript()
 	want, err := contents(script.machine)
@@ -241,9 +239,8 @@ func TestDigestsAfterPowerCuts(t *testing.T) {
 	}
 }
 
-// cutAfter runs the script with so many calls that succeed from the second
-// snapshot on. It returns the number of calls made and the index of the snapshot
-// that the next start restored.
+// cutAfter runs the script, and cuts the power after the given number of file system calls, counted from the second
+// snapshot. It returns the number of calls made and the index of the snapshot that the next start restored.
 func (s *machineScript) cutAfter(dir string, calls int, want uint64, lateRemovals, keep bool) (made int, reached uint64, err error) {
 	f := newFaultyFiles(-1)
 	f.keep = keep
@@ -289,8 +286,7 @@ func (s *machineScript) cutAfter(dir string, calls int, want uint64, lateRemoval
 	return made, digest.Index, s.compare(n, want)
 }
 
-// compare holds a node that has applied everything against the machine of the
-// script.
+// compare checks a node that has applied the whole script against the reference machine's digest and bodies.
 func (s *machineScript) compare(n *machineNode, want uint64) error {
 	last := len(s.entries)
 	if got := n.machine.FullDigest(); got.Index != uint64(last) || got.Sum != s.digests[last] {

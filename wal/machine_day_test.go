@@ -12,8 +12,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// day is a broker of many queues through a day, with the snapshot that is due
-// every ten minutes.
+// day simulates one day of a broker with many queues and a snapshot every ten minutes.
 type day struct {
 	*machineNode
 	index uint64
@@ -30,7 +29,7 @@ func dayQueue(n int) sqs.QueueKey {
 	return sqs.QueueKey{Account: "000000000000", Name: fmt.Sprintf("q%d", n)}
 }
 
-// send sends a batch of ten.
+// send sends a batch of ten messages to a queue.
 func (d *day) send(queue int) {
 	c := sqs.SendMessageBatch{Queue: dayQueue(queue), Entries: make([]sqs.SendEntry, 10)}
 	bodies := make([][]byte, len(c.Entries))
@@ -51,7 +50,7 @@ func (d *day) consume(queue int) {
 	d.do(c)
 }
 
-// filesBelow counts the files below dir.
+// filesBelow counts the files in dir and its subdirectories.
 func filesBelow(t *testing.T, dir string) (n int) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
@@ -66,14 +65,13 @@ func filesBelow(t *testing.T, dir string) (n int) {
 	return n
 }
 
-// TestDayOfManyQueues sends 100 messages to each queue over a day of snapshots.
-// Half of the queues are read, ten minutes after each send, when their bodies are
-// on disk beside those that nobody reads. The files, which a start has to open, stay
-// few and small. The long tier has 10,000 queues and segments of the usual size.
+// TestDayOfManyQueues sends 100 messages to each queue during a simulated day of snapshots. Half of the queues are
+// consumed ten minutes after each send, when their bodies share segments with unconsumed ones. The files that startup
+// must open have to stay few and small. The long test mode uses 10,000 queues and the default segment size.
 func TestDayOfManyQueues(t *testing.T) {
 	const snapshots, batches = 144, 10
 	queues := 1000
-	limits := segmentLimits{bytes: 256 << 10, bodies: 1 << 20, small: 32 << 10, merge: 256 << 10} // a 256th, as the bodies
+	limits := segmentLimits{bytes: 256 << 10, bodies: 1 << 20, small: 32 << 10, merge: 256 << 10} // scaled down to 1/256, as the bodies are
 	body := make([]byte, 20)
 	if testenv.Long() {
 		queues, limits, body = 10_000, SegmentOptions{}.withDefaults().limits, make([]byte, 1024)
@@ -89,7 +87,7 @@ func TestDayOfManyQueues(t *testing.T) {
 		d.do(sqs.CreateQueue{Queue: dayQueue(q)})
 	}
 	most := 0
-	var late []int // to be read after the next snapshot
+	var late []int // queues to consume after the next snapshot
 	for i := range snapshots {
 		for _, q := range late {
 			d.consume(q)
@@ -123,7 +121,7 @@ func TestDayOfManyQueues(t *testing.T) {
 		t.Errorf("got %d files, want fewer than 1,000", most)
 	}
 	live := int64(queues*batches*10/2+10*len(late)) * int64(len(d.body)+frameHeader)
-	if stats.Bytes > 4*live { // a segment is written anew when less than a quarter of it is live
+	if stats.Bytes > 4*live { // a segment is rewritten when less than a quarter of it is live
 		t.Errorf("the files have %d bytes for %d of live bodies", stats.Bytes, live)
 	}
 	if got := restored.machine.FullDigest(); got != d.machine.FullDigest() {

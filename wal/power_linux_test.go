@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// mountDisk is an ext4 with a journal, of its own.
+// mountDisk mounts a private, journaled ext4 file system of the given size.
 func mountDisk(t *testing.T, size int64) *fault.Disk {
 	t.Helper()
 	testenv.RequireAll(t) // a loop device needs root
@@ -34,8 +34,8 @@ func mountDisk(t *testing.T, size int64) *fault.Disk {
 	return disk
 }
 
-// A record that a killed process has written and not synced is there when the next
-// one starts. raft takes it for durable, so that it is there after a power cut.
+// A restart can find a record that a killed process wrote but never synced. Raft treats it as durable, so it must
+// survive a later power cut.
 func TestWhatAStartFindsIsDurable(t *testing.T) {
 	const variable = "WAL_TEST_START"
 	if dir := os.Getenv(variable); dir != "" {
@@ -67,7 +67,7 @@ func TestWhatAStartFindsIsDurable(t *testing.T) {
 	}
 	child := exec.Command(os.Args[0], "-test.run=^TestWhatAStartFindsIsDurable$")
 	child.Env = append(os.Environ(), variable+"="+dir)
-	out, _ := child.CombinedOutput() // it was killed
+	out, _ := child.CombinedOutput() // the child is killed, so an error is expected
 	var found uint64
 	if _, err := fmt.Sscanf(lineOf(string(out), "result "), "result %d", &found); err != nil || found != 2 {
 		t.Fatalf("%d entries were found, want 2: %v in %q", found, err, out)
@@ -83,11 +83,11 @@ func TestWhatAStartFindsIsDurable(t *testing.T) {
 	}
 }
 
-// entryOf is an entry whose size depends on its index.
+// entryOf returns an entry whose size depends on its index.
 func entryOf(index uint64) *raft.Log { return entry(index, 1, int(index*3571%40_000)) }
 
-// A disk fills up, and zeros with it: the process stops, and the next one, on a disk
-// that is still full, finds what was acknowledged. What it lets go makes room.
+// When records and zero-fill exhaust the disk, the process stops. A restart on the still-full disk must find every
+// acknowledged entry, and deleting old entries must free space.
 func TestStartOnAFullDisk(t *testing.T) {
 	const variable = "WAL_TEST_FULL"
 	options := LogOptions{SegmentSize: 1 << 20, RetainBytes: 1}
@@ -105,11 +105,11 @@ func TestStartOnAFullDisk(t *testing.T) {
 	}
 	disk := mountDisk(t, 10<<20)
 	dir := filepath.Join(disk.Path(), "wal")
-	var before uint64 // where the log ended
+	var before uint64 // last index after the previous round
 	for round := range 3 {
 		child := exec.Command(os.Args[0], "-test.run=^TestStartOnAFullDisk$")
 		child.Env = append(os.Environ(), variable+"="+dir)
-		out, _ := child.CombinedOutput() // it was killed
+		out, _ := child.CombinedOutput() // the child is killed, so an error is expected
 		var acked uint64
 		if _, err := fmt.Sscanf(lineOf(string(out), "result "), "result %d", &acked); err != nil || round != 1 && acked <= before {
 			t.Fatalf("round %d: entries to %d, before it %d: %v in %q", round, acked, before, err, out)
@@ -123,7 +123,7 @@ func TestStartOnAFullDisk(t *testing.T) {
 		for i := first; i <= last; i++ {
 			checkEntry(t, l, entryOf(i))
 		}
-		if round == 1 { // the disk is full again after a start and a stop
+		if round == 1 { // free space for the last round; restarting alone leaves the disk full
 			if err := l.DeleteRange(first, last-3); err != nil {
 				t.Error(err)
 			}

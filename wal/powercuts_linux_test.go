@@ -23,21 +23,19 @@ import (
 
 const cutVariable = "WAL_TEST_POWER_CUT"
 
-// cutLog is what a log must hold: the terms of its entries, of which the oldest may
-// have been deleted.
+// cutLog is the expected content of a log: the term of each entry. The oldest entries may have been deleted.
 type cutLog struct {
 	first, last uint64
 	terms       map[uint64]uint64
 }
 
-// cutEntry is the entry that is stored under an index in a term.
+// cutEntry returns the deterministic test entry for an index and term.
 func cutEntry(index, term uint64) *raft.Log {
 	r := rand.New(rand.NewPCG(index, term))
 	return entry(index, term, []int{0, r.IntN(200), r.IntN(3000), r.IntN(60_000)}[r.IntN(4)])
 }
 
-// cutStep is a call of the log: entries are stored, or deleted at the back or at the
-// front.
+// cutStep is one log operation: storing entries, or deleting them from the back or the front.
 type cutStep struct {
 	kind     string
 	from, to uint64
@@ -62,15 +60,15 @@ func (s cutStep) run(l *Log) error {
 	return <-synced
 }
 
-// step chooses the next call.
+// step chooses the next operation at random.
 func (c *cutLog) step(r *rand.Rand, term uint64) cutStep {
 	held := c.last - c.first
 	switch n := r.IntN(40); {
-	case n == 0 && held > 10: // the log of a leader that is none any more
+	case n == 0 && held > 10: // truncate the entries of a deposed leader
 		return cutStep{"back", c.last - r.Uint64N(held), c.last, term}
 	case n == 1 && held > 10:
 		return cutStep{"front", c.first, c.first + r.Uint64N(held), term}
-	case n == 2 && r.IntN(3) == 0: // a snapshot came
+	case n == 2 && r.IntN(3) == 0: // skip indexes, as after installing a snapshot
 		from := c.last + 2 + r.Uint64N(50)
 		return cutStep{"store", from, from + r.Uint64N(3), term}
 	}
@@ -94,7 +92,7 @@ func (c *cutLog) apply(s cutStep) {
 	c.last = s.to
 }
 
-// runUntilCut makes calls for ever, and tells of each before and after it.
+// runUntilCut runs random log operations forever, and prints a line before and after each.
 func runUntilCut(dir string) {
 	l, err := OpenLog(dir, LogOptions{Key: testKey, SegmentSize: 600 << 10, RetainBytes: 1, RingBytes: 1})
 	if err != nil {
@@ -115,8 +113,8 @@ func runUntilCut(dir string) {
 	}
 }
 
-// TestPowerCuts cuts the power of a process that stores, truncates and resets, at
-// any moment, on a file system with a journal, again and again on the same log.
+// TestPowerCuts repeatedly cuts the power at random moments while a process appends to, truncates and resets one log on
+// a journaled file system.
 func TestPowerCuts(t *testing.T) {
 	if dir := os.Getenv(cutVariable); dir != "" {
 		if os.Getenv(cutVariable+"_ENCRYPTED") == "true" {
@@ -140,7 +138,7 @@ func testPowerCuts(t *testing.T) {
 	}
 }
 
-// cut runs the calls of one seed for a while, and looks what the next start finds.
+// cut runs one seed's operations in a child process, cuts the power, and checks what the next start finds.
 func (c *cutLog) cut(t *testing.T, disk *fault.Disk, seed uint64) {
 	t.Helper()
 	dir := filepath.Join(disk.Path(), "wal")
@@ -166,7 +164,7 @@ func (c *cutLog) cut(t *testing.T, disk *fault.Disk, seed uint64) {
 	if err != nil {
 		t.Error(err)
 	}
-	_ = child.Wait() // it was killed
+	_ = child.Wait() // the child is killed, so an error is expected
 	if err := disk.Remount(); err != nil {
 		t.Fatal(err)
 	}
@@ -174,8 +172,8 @@ func (c *cutLog) cut(t *testing.T, disk *fault.Disk, seed uint64) {
 	c.check(t, dir, pending)
 }
 
-// awaitStopped returns when every thread of a child has stopped: a sync that is under
-// way when the power goes may be told success.
+// awaitStopped waits until every thread of a child process has stopped. Otherwise a sync in progress during the power
+// cut could falsely report success.
 func awaitStopped(pid int) error {
 	for {
 		err := unix.Waitid(unix.P_PID, pid, nil, unix.WSTOPPED|unix.WNOWAIT, nil)
@@ -185,7 +183,7 @@ func awaitStopped(pid int) error {
 	}
 }
 
-// follow takes the calls that were made, until the power goes.
+// follow applies the operations that the child prints to c, until the power cut. pending is the unfinished one, if any.
 func (c *cutLog) follow(out io.Reader) (pending *cutStep, calls int, err error) {
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
@@ -204,8 +202,8 @@ func (c *cutLog) follow(out io.Reader) (pending *cutStep, calls int, err error) 
 	return pending, calls, lines.Err()
 }
 
-// check opens the log, and expects all that was finished, and of the call that was
-// not, all, nothing, or some of its entries.
+// check opens the log and expects every completed operation to be durable. The pending operation may have taken effect
+// fully, partly or not at all.
 func (c *cutLog) check(t *testing.T, dir string, pending *cutStep) {
 	t.Helper()
 	l, err := OpenLog(dir, LogOptions{Key: testKey})

@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// counter is an FSM that counts entries and keeps their bytes' sum.
+// counter is a raft FSM that counts entries and sums their bytes.
 type counter struct {
 	mu         sync.Mutex
 	count, sum uint64
@@ -55,7 +55,7 @@ func (f frozen) Persist(sink raft.SnapshotSink) error {
 
 func (f frozen) Release() {}
 
-// node is one raft voter on the stores of a data directory.
+// node is a raft voter backed by the stores of a data directory.
 type node struct {
 	raft   *raft.Raft
 	fsm    *counter

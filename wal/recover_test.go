@@ -53,8 +53,8 @@ func write(t *testing.T, path string, b []byte) {
 	}
 }
 
-// checkRepaired opens the log and expects entries 1 to last, that it goes on
-// from there, and that all of it is there after another start.
+// checkRepaired opens the log and expects entries 1 to last. It also checks that appending works, and that everything
+// survives another restart.
 func checkRepaired(t *testing.T, dir string, last uint64, size, segmentSize int) {
 	t.Helper()
 	checkStarts(t, dir, 2, last, size, segmentSize)
@@ -119,7 +119,7 @@ func snapshotFiles(t *testing.T, dir string) []string {
 	return all
 }
 
-// startsAt saves time: the second start matters for few of the bytes.
+// startsAt returns how many restarts to test for damage at an offset. To save time, only a few offsets get two.
 func startsAt(at, start int) uint64 {
 	if (at-start)%50 < 2 {
 		return 2
@@ -127,8 +127,8 @@ func startsAt(at, start int) uint64 {
 	return 1
 }
 
-// recordOffsets returns the offsets of a record at which a test damages it. In make test these
-// are its header, its last byte, both sides of sector boundaries and a sample; else all of them.
+// recordOffsets returns the offsets at which to corrupt a record. Under "make test" these are its header, its last
+// byte, both sides of each sector boundary and a sample. The larger test modes use every offset.
 func recordOffsets(t *testing.T, start, end int) (offsets []int) {
 	t.Helper()
 	step := testenv.Size(t, 25, 1, 1)
@@ -141,7 +141,7 @@ func recordOffsets(t *testing.T, start, end int) (offsets []int) {
 }
 
 func TestTornTailAtEveryByte(t *testing.T) {
-	for _, size := range []int{10, 700} { // within a sector; over more than one
+	for _, size := range []int{10, 700} { // a record within one sector, and a record that spans sectors
 		dir := writeLog(t, 5, size, 0)
 		path := segmentPaths(t, dir)[0]
 		whole := read(t, path)
@@ -192,8 +192,7 @@ func TestTornFirstRecord(t *testing.T) {
 	checkRepaired(t, dir, 0, 100, 0)
 }
 
-// A hole of a sector inside of the last record: the file got its length before
-// its data.
+// The last record has a sector of zeros, because the file's new length reached the disk before its data.
 func TestSectorThatNeverReachedTheDisk(t *testing.T) {
 	dir := writeLog(t, 3, 3000, 0)
 	path := segmentPaths(t, dir)[0]
@@ -204,8 +203,7 @@ func TestSectorThatNeverReachedTheDisk(t *testing.T) {
 	checkRepaired(t, dir, 2, 3000, 0)
 }
 
-// bitsAt is all bits of a record's length and header, and one of each byte of
-// its data.
+// bitsAt returns the bits to flip at an offset in a record: all eight in the length and header, and one in the data.
 func bitsAt(offset int) []int {
 	if offset < 2+recordHeader {
 		return []int{0, 1, 2, 3, 4, 5, 6, 7}
@@ -231,8 +229,7 @@ func TestBitFlipInTheMiddleIsRefused(t *testing.T) {
 	}
 }
 
-// A flip in the last record is no torn tail either: the record was
-// acknowledged.
+// A bit flip in the last record must not be treated as a torn tail, because the record was acknowledged.
 func TestBitFlipInTheLastRecordIsRefused(t *testing.T) {
 	const size = 201
 	dir := writeLog(t, 3, size, 0)
@@ -307,12 +304,12 @@ func TestInterruptedTruncationOfTheBack(t *testing.T) {
 	paths := segmentPaths(t, whole)
 	middle := filepath.Base(paths[2])
 	first, _, _ := parseSegmentName(middle)
-	last := first + 3 // the new end of the log
+	last := first + 3 // last index after the truncation
 	for removed := 0; removed <= len(paths)-2; removed++ {
 		dir := copyLog(t, whole)
 		write(t, filepath.Join(dir, middle+endSuffix), segmentOf(entries(first, last, 1, 200)))
 		write(t, filepath.Join(dir, middle+startSuffix+tempSuffix), []byte("half of a fi"))
-		for _, path := range paths[2 : 2+removed] { // in the order of the engine
+		for _, path := range paths[2 : 2+removed] { // in the order in which the engine removes them
 			if err := os.Remove(filepath.Join(dir, filepath.Base(path))); err != nil {
 				t.Fatal(err)
 			}
@@ -329,7 +326,7 @@ func TestInterruptedTruncationOfTheFront(t *testing.T) {
 	paths := segmentPaths(t, whole)
 	begin, _, _ := parseSegmentName(filepath.Base(paths[2]))
 	next, _, _ := parseSegmentName(filepath.Base(paths[3]))
-	for _, first := range []uint64{begin, begin + 2} { // at a boundary and within
+	for _, first := range []uint64{begin, begin + 2} { // at a segment boundary, and inside a segment
 		for removed := 0; removed <= 3; removed++ {
 			dir := copyLog(t, whole)
 			write(t, filepath.Join(dir, segmentName(first)+startSuffix), segmentOf(entries(first, next-1, 1, 200)))
@@ -388,7 +385,7 @@ func TestInterruptedReset(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
 		state func(dir string) error
-		first uint64 // 0: empty
+		first uint64 // expected first index; 0 for an empty log
 	}{
 		{"new one half built", func(dir string) error {
 			return os.Mkdir(dir+newSuffix, 0o700)
@@ -437,7 +434,7 @@ func TestLogThatWasMovedAwayIsRefused(t *testing.T) {
 	}
 }
 
-// Rot that comes after the scan is found when the entry is read.
+// Corruption that occurs after the startup scan must be detected when the entry is read.
 func TestRotUnderARunningLog(t *testing.T) {
 	dir := writeLog(t, 60, 200, 2000)
 	var fatal []error

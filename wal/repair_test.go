@@ -8,12 +8,12 @@ import (
 	"testing"
 )
 
-// frameOf60 is the offset of a frame in a segment of 60-byte bodies, numbered from 1.
+// frameOf60 returns the offset of a body's frame in a segment of 60-byte bodies, numbered from 1.
 func frameOf60(number int64) int64 {
 	return segmentHeader + (number-1)*int64(frameHeader+60+newBodyCipher(testKey).overhead())
 }
 
-// damagedNode is a node with 100 bodies in a segment, of which body 10 is damaged.
+// damagedNode returns a node with 100 bodies in one segment. Body 10 is corrupt.
 func damagedNode(t *testing.T, dir string) *bodyNode {
 	t.Helper()
 	n, err := openNode(dir, quickFiles{}, segmentLimits{bytes: 1 << 20, bodies: 1000, small: 1, merge: 1 << 20})
@@ -30,7 +30,7 @@ func damagedNode(t *testing.T, dir string) *bodyNode {
 	return n
 }
 
-// A repaired body is there at once, and for good with the next snapshot.
+// A repaired body is readable immediately, and becomes durable with the next snapshot.
 func TestRepair(t *testing.T) {
 	dir := t.TempDir()
 	n := damagedNode(t, dir)
@@ -70,8 +70,8 @@ func TestRepairRefusals(t *testing.T) {
 	}
 }
 
-// What is repaired while a snapshot is being written, and what dies, is not
-// forgotten too early or kept for ever.
+// A body repaired while a snapshot is being written must stay readable afterward, and be freed once it is no longer
+// live.
 func TestRepairDuringSnapshot(t *testing.T) {
 	n := damagedNode(t, t.TempDir())
 	n.kill(every(5, 1, 2, 3, 4)) // so that the segment is merged
@@ -96,8 +96,8 @@ func TestRepairDuringSnapshot(t *testing.T) {
 	}
 }
 
-// A sector that the disk cannot read is damage, too: it is that of one body, it keeps
-// back neither the next snapshot nor one for another node, and it can be repaired.
+// A disk read error counts as damage to the affected body only. It must block neither the next snapshot nor a transfer
+// to another node, and it must be repairable.
 func TestUnreadableBody(t *testing.T) {
 	n := damagedNode(t, t.TempDir())
 	n.kill(func(number uint64) bool { return number > 10 }) // so that the segment is merged
@@ -131,8 +131,7 @@ func TestUnreadableBody(t *testing.T) {
 	}
 }
 
-// unreadable makes every read of the first segment fail, but for its index pages, which
-// are in the cache then.
+// unreadable caches the first segment's index pages, and then makes every read of its file fail.
 func unreadable(t *testing.T, n *bodyNode) {
 	t.Helper()
 	s := n.list[0]
@@ -170,7 +169,8 @@ func TestInstalledSnapshotKeepsAnOwnIntactCopy(t *testing.T) {
 	}
 }
 
-// nodeWithHiddenSegment has the even bodies up to 200 in a segment whose file is gone until unhide is called.
+// nodeWithHiddenSegment returns a node with the even-numbered bodies up to 200 in one segment, whose file is missing
+// until unhide is called.
 func nodeWithHiddenSegment(t *testing.T) (n *bodyNode, unhide func()) {
 	t.Helper()
 	n = openWith(t, t.TempDir(), segmentLimits{bytes: 1 << 20, bodies: 1000, small: 1, merge: 1 << 20})
@@ -197,7 +197,7 @@ func wantDamage(t *testing.T, n *bodyNode, files int, blocking bool) {
 	}
 }
 
-// copiesBelow has intact copies of the 60-byte bodies below limit.
+// copiesBelow returns a fake peer fetch that has intact copies of the 60-byte bodies numbered below limit.
 func copiesBelow(limit uint64) func(uint64) ([]byte, error) {
 	return func(number uint64) ([]byte, error) {
 		if number >= limit {
@@ -215,7 +215,7 @@ func repairWith(t *testing.T, n *bodyNode, fetch func(uint64) ([]byte, error), w
 	mustSnapshot(t, n)
 }
 
-// A read error may be temporary, and the file may hold the last copy.
+// Repair must keep an unreadable file: the read error may be temporary, and the file may hold a body's last copy.
 func TestRepairKeepsAnUnreadableFile(t *testing.T) {
 	n, unhide := nodeWithHiddenSegment(t)
 	repairWith(t, n, copiesBelow(100), true)
@@ -264,7 +264,7 @@ func TestSegmentIsRepairedWholeWhenMemoryIsFull(t *testing.T) {
 	mustCheck(t, n)
 }
 
-// A body without a copy is no reason to keep a damaged index, whether that is its own page or another.
+// A corrupt index page must be rewritten even if a body has no intact copy, whichever page lists that body.
 func TestIndexIsRewrittenBesideALostBody(t *testing.T) {
 	for page := range 2 {
 		n := damagedNode(t, t.TempDir())
@@ -326,7 +326,7 @@ func TestFailedSalvageKeepsTheFramesThatWereFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	failReads(t, s)
-	s.salvaged.pages = nil // as after retry
+	s.salvaged.pages = nil // discard the cached search, as salvaged.retry does
 	if got, err := s.locate(5); got != want || err != nil {
 		t.Errorf("got %+v, %v; want %+v", got, err, want)
 	}
@@ -336,7 +336,7 @@ func TestFailedOpenCostsOnePageOfPlaceholders(t *testing.T) {
 	from, unhide := nodeWithHiddenSegment(t)
 	s := from.list[0]
 	unhide()
-	if _, err := s.page(1); err != nil { // the first page is not cached
+	if _, err := s.page(1); err != nil { // caches only the second index page
 		t.Fatal(err)
 	}
 	if err := errors.Join(s.file.Close(), os.Rename(s.path, s.path+".away")); err != nil {

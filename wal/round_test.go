@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// openWith opens a node with limits of its own.
+// openWith opens a node with the given segment limits.
 func openWith(t testing.TB, dir string, limits segmentLimits) *bodyNode {
 	t.Helper()
 	n, err := openNode(dir, quickFiles{}, limits)
@@ -22,7 +22,7 @@ func openWith(t testing.TB, dir string, limits segmentLimits) *bodyNode {
 	return n
 }
 
-// bodies60 have frames of 80 bytes, 50 to a segment of 4,000.
+// bodies60 is a body size that gives 80-byte frames, 50 of which fill a 4,000-byte segment.
 const bodies60 = 60
 
 func counts(n *bodyNode) string {
@@ -33,8 +33,8 @@ func counts(n *bodyNode) string {
 	return fmt.Sprint(all)
 }
 
-// TestWhatIsMerged begins with five full segments of 50 bodies (1 to 50, …,
-// 201 to 250). Small is less than 1,000 bytes of 4,000: 12 bodies.
+// TestWhatIsMerged starts with five full segments of 50 bodies (1 to 50, …, 201 to 250). A 4,000-byte segment counts
+// as small below 1,000 bytes, that is, with at most 12 bodies.
 func TestWhatIsMerged(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -42,7 +42,7 @@ func TestWhatIsMerged(t *testing.T) {
 		add    int
 		merge  int64
 		want   string
-		damage string // of the second segment: "index", or "index and frames"
+		damage string // what to corrupt in the second segment: "index", or "index and frames"
 	}{
 		{name: "nothing dead", want: "[50 50 50 50 50]"},
 		{name: "half dead", dead: [][2]uint64{{1, 25}, {101, 125}}, want: "[50 50 50 50 50]"},
@@ -85,7 +85,7 @@ func TestWhatIsMerged(t *testing.T) {
 					t.Errorf("got segments of %s bodies, want %s", got, tt.want)
 				}
 				if lost {
-					n.kill(between(51, 100)) // cannot be read
+					n.kill(between(51, 100)) // exclude the unreadable second segment from the check
 				}
 				if err := errors.Join(n.check(), n.checkFiles()); err != nil {
 					t.Error(err)
@@ -106,12 +106,12 @@ func flip(t testing.TB, path string, at int64) {
 	}
 }
 
-// A damaged body is copied as it is: after a merge it is damaged, and alone.
+// A merge copies a corrupt body unchanged: it stays detectably corrupt, and no other body is affected.
 func TestDamagedBodyIsMergedAsItIs(t *testing.T) {
 	n := mustOpenNode(t, t.TempDir())
 	n.append(100, bodies60)
 	mustSnapshot(t, n)
-	flip(t, n.list[0].path, frameOf60(10)+frameHeader+20) // body 10
+	flip(t, n.list[0].path, frameOf60(10)+frameHeader+20) // corrupt body 10
 	n.kill(every(5, 1, 2, 3, 4))
 	before := n.list[0].name()
 	mustSnapshot(t, n)
@@ -129,8 +129,8 @@ func TestDamagedBodyIsMergedAsItIs(t *testing.T) {
 	mustCheck(t, n)
 }
 
-// TestFilesOfADay takes many snapshots of queues of which half are read: the
-// files stay few, and what they take stays near to what is live.
+// TestFilesOfADay takes many snapshots while half of the bodies are deleted. The number of files must stay small, and
+// their total size close to the live bytes.
 func TestFilesOfADay(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	limits := segmentLimits{bytes: 64 << 10, bodies: 1 << 20, small: 8 << 10, merge: 64 << 10}
@@ -148,7 +148,7 @@ func TestFilesOfADay(t *testing.T) {
 	}
 }
 
-// Segments of tiny bodies end by count.
+// With tiny bodies, the body count limit ends a segment before the byte limit does.
 func TestSegmentOfManyBodies(t *testing.T) {
 	n := mustOpenNode(t, t.TempDir())
 	n.append(120, 0)
@@ -159,7 +159,7 @@ func TestSegmentOfManyBodies(t *testing.T) {
 	mustCheck(t, n)
 }
 
-// Numbers that are far apart do not fit in one index.
+// Body numbers that are too far apart do not fit in one segment index.
 func TestSegmentOfFarNumbers(t *testing.T) {
 	store, err := OpenSegments(filepath.Join(t.TempDir(), SegmentDir), SegmentOptions{})
 	if err != nil {

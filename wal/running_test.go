@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Records take the place of zeros in a file that is being read: what a scan beside a
-// node finds is a part of the log, and no damage.
+// A running node overwrites the zero-fill with records while a scan reads the file. The scan must find a prefix of the
+// log, and report no corruption.
 func TestScanBesideAWriter(t *testing.T) {
 	const size = 3 << 20
 	dir := t.TempDir()
@@ -65,7 +65,7 @@ func TestScanBesideAWriter(t *testing.T) {
 	<-done
 }
 
-// The zeros go when a node stops.
+// A file can shrink while it is being read, because a stopping node truncates the zero-fill.
 func TestReadFileThatShrinks(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
 	write(t, path, make([]byte, 8<<20))

@@ -17,7 +17,7 @@ func segmentOf(entries []*raft.Log) []byte {
 	return data
 }
 
-// segmentOfBatch encodes entries that are stored at once.
+// segmentOfBatch encodes entries as a single batch.
 func segmentOfBatch(batch []*raft.Log) []byte {
 	var data []byte
 	cipher := newEntryCipher(testKey)
@@ -69,7 +69,7 @@ func TestScanRecordsStopsAtDamage(t *testing.T) {
 }
 
 func TestCheckTorn(t *testing.T) {
-	batch := entries(1, 3, 1, 2001) // none ends in a zero byte
+	batch := entries(1, 3, 1, 2001) // this size ensures that no entry ends in a zero byte
 	whole, start, third := segmentOf(batch), len(segmentOf(batch[:1])), len(segmentOf(batch[:2]))
 	hole := func(b []byte) []byte { clear(b[start+600 : start+1700]); return b }
 	for _, tt := range []struct {
@@ -99,8 +99,7 @@ func TestCheckTorn(t *testing.T) {
 	}
 }
 
-// FuzzScanSegment damages a segment in any way: what is read from it must be a
-// prefix of what was written.
+// FuzzScanSegment corrupts a segment arbitrarily. The entries read from it must be a prefix of those written.
 func FuzzScanSegment(f *testing.F) {
 	f.Add(uint16(3), uint16(40), []byte{1})
 	f.Add(uint16(0), uint16(0), []byte("anything"))

@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// writeSegment writes bodies of a size to one segment.
+// writeSegment writes a segment with one body of size bytes for each number.
 func writeSegment(t testing.TB, size int, numbers ...uint64) *bodySegment {
 	t.Helper()
 	store, err := OpenSegments(filepath.Join(t.TempDir(), SegmentDir), SegmentOptions{Key: testKey, files: quickFiles{}})
@@ -36,7 +36,7 @@ func writeSegment(t testing.TB, size int, numbers ...uint64) *bodySegment {
 	return made[0]
 }
 
-// reopen opens the file of a segment as a start does.
+// reopen opens a segment's file again, as startup does.
 func reopen(t testing.TB, s *bodySegment) (*bodySegment, error) {
 	t.Helper()
 	opened, err := openSegment(filepath.Dir(s.path), s.segmentFacts)
@@ -83,8 +83,8 @@ func TestSegmentAsWrittenAndAsReopened(t *testing.T) {
 	}
 }
 
-// TestFlippedBitInASegment flips each byte of a segment: either it is refused
-// when it is opened, or single bodies are damaged; and none is ever read wrong.
+// TestFlippedBitInASegment corrupts each byte of a segment. Either opening the segment fails or individual bodies are
+// reported as damaged, but a read never returns wrong data.
 func TestFlippedBitInASegment(t *testing.T) {
 	var numbers []uint64
 	for number := uint64(5); number < 5+pageBodies+20; number++ {
@@ -116,7 +116,7 @@ func TestFlippedBitInASegment(t *testing.T) {
 		told := 0
 		err = opened.verify(ignoreBody, func(uint64, error) { told++ })
 		switch {
-		case int64(at) < segmentHeader: // nothing reads the magic at the front but verify
+		case int64(at) < segmentHeader: // only verify reads the magic bytes in the header
 			if err == nil || damaged != 0 {
 				t.Fatalf("byte %d: verify says %v, %d bodies damaged", at, err, damaged)
 			}
@@ -125,7 +125,7 @@ func TestFlippedBitInASegment(t *testing.T) {
 				t.Fatalf("byte %d of a frame: verify says %v and %d, %d bodies damaged; want one", at, err, told, damaged)
 			}
 		default:
-			if !errors.Is(err, ErrCorrupt) || damaged != 0 { // the frames are found without the page
+			if !errors.Is(err, ErrCorrupt) || damaged != 0 { // frames can be located without the corrupt index page
 				t.Fatalf("byte %d of a page: verify says %v, %d bodies damaged", at, err, damaged)
 			}
 		}
@@ -149,7 +149,7 @@ func TestSegmentOfAnotherSizeIsRefused(t *testing.T) {
 	}
 }
 
-// A body in another's place has a good checksum.
+// A frame copied over another body's frame has a valid checksum, but must still be rejected.
 func TestFrameInTheWrongPlace(t *testing.T) {
 	s := writeSegment(t, 10, 1, 2)
 	whole := read(t, s.path)
@@ -241,7 +241,7 @@ func FuzzOpenSegment(f *testing.F) {
 	footer := len(whole) - segmentFooter
 	f.Add(whole[:footer], whole[footer:footer+atFooterSum], uint64(4))
 	f.Fuzz(func(t *testing.T, data, fields []byte, count uint64) {
-		// A footer that claims anything, with the right checksums.
+		// Build a footer with arbitrary fields but valid checksums.
 		if len(fields) != atFooterSum {
 			return
 		}

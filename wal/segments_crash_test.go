@@ -9,8 +9,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// crashNode is a node on faulty files with segments that the next snapshots
-// drop, merge and keep.
+// crashNode returns a node on file system f whose next snapshots will drop some segments, merge some and keep others.
 func crashNode(dir string, f files) (*bodyNode, error) {
 	n, err := openNode(dir, f, smallLimits)
 	if err != nil {
@@ -22,17 +21,16 @@ func crashNode(dir string, f files) (*bodyNode, error) {
 	}
 	n.append(120, 60)
 	err = errors.Join(err, n.snapshot())
-	n.kill(between(1, 60))     // some segments have none left
-	n.kill(every(5, 0, 1, 2))  // some become small
-	n.kill(between(170, 240))  // in the middle as well
-	n.append(30, 70)           // and there are new ones
-	n.kill(every(9, 0))        // not all of which live
-	return n, errors.Join(err) // nothing of it is in a snapshot yet
+	n.kill(between(1, 60))     // some segments have no live body left
+	n.kill(every(5, 0, 1, 2))  // some segments become small
+	n.kill(between(170, 240))  // remove a range in the middle too
+	n.append(30, 70)           // add new bodies
+	n.kill(every(9, 0))        // remove some of the new bodies too
+	return n, errors.Join(err) // none of these changes is in a snapshot yet
 }
 
-// TestPowerCutAfterEveryCall cuts the power after each call to the file system
-// of two snapshots, which write, merge and unlink: the next start finds the
-// bodies of the last one that was finished, or of the one after it.
+// TestPowerCutAfterEveryCall cuts the power after each file system call of two snapshots that write, merge and unlink
+// segments. The next start must find the bodies of either the last completed snapshot or the interrupted one.
 func TestPowerCutAfterEveryCall(t *testing.T) {
 	step := testenv.Size(t, 4, 1, 1)
 	for _, variant := range []struct{ lateRemovals, keep bool }{{}, {true, false}, {true, true}} {
@@ -60,8 +58,8 @@ func TestPowerCutAfterEveryCall(t *testing.T) {
 	}
 }
 
-// cutAfter takes two snapshots, of which so many calls succeed. It returns the
-// number of calls made and the index of the snapshot that the next start found.
+// cutAfter takes two snapshots, and cuts the power after the given number of file system calls. It returns the number
+// of calls made and the index of the snapshot that the next start found.
 func cutAfter(dir string, calls int, lateRemovals, keep bool) (made int, reached uint64, err error) {
 	f := newFaultyFiles(-1)
 	if lateRemovals {
@@ -81,7 +79,7 @@ func cutAfter(dir string, calls int, lateRemovals, keep bool) (made int, reached
 		if n.snapshot() == nil {
 			promised = n.index
 		}
-		if err := n.check(); err != nil { // the process lives on
+		if err := n.check(); err != nil { // the running process must still read every body
 			return 0, 0, fmt.Errorf("before the restart: %w", err)
 		}
 		n.append(5, 90)
@@ -108,7 +106,7 @@ func cutAfter(dir string, calls int, lateRemovals, keep bool) (made int, reached
 	return made, reached, errors.Join(n.snapshot(), n.check(), n.checkFiles())
 }
 
-// brokenFiles fail one call, and work again after it.
+// brokenFiles is a file system that fails exactly one call.
 type brokenFiles struct {
 	*faultyFiles
 	fail int // the number of the call that fails
@@ -161,9 +159,8 @@ func (f *brokenFile) Write(p []byte) (int, error) {
 
 func (f *brokenFile) Sync() error { return f.files.next() }
 
-// TestOneFailedCall has each call of a snapshot fail once: the snapshot may
-// fail, the bodies stay, the next snapshot succeeds, and so does a restart from
-// either.
+// TestOneFailedCall fails each file system call of a snapshot in turn. That snapshot may fail, but no body may be lost,
+// the next snapshot must succeed, and a restart from either must work.
 func TestOneFailedCall(t *testing.T) {
 	for fail := 1; ; fail++ {
 		dir := t.TempDir()

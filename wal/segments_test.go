@@ -33,7 +33,7 @@ func TestBodiesOverSnapshotsAndRestarts(t *testing.T) {
 	if got := n.Pending(); got != 0 {
 		t.Errorf("got %d bytes pending after a snapshot", got)
 	}
-	n.append(10, 100) // in no snapshot
+	n.append(10, 100) // these bodies are not in any snapshot
 	mustCheck(t, n)
 	n.Close()
 
@@ -49,7 +49,7 @@ func TestBodiesOverSnapshotsAndRestarts(t *testing.T) {
 	mustCheck(t, mustOpenNode(t, dir))
 }
 
-// A restart reads footers, not bodies: the files keep their names.
+// A restart reads only segment footers and copies no bodies, so the files keep their names.
 func TestRestartCopiesNothing(t *testing.T) {
 	dir := t.TempDir()
 	n := mustOpenNode(t, dir)
@@ -92,8 +92,7 @@ func sizesOf(t *testing.T, dir string) int64 {
 	return sum
 }
 
-// What is pinned is read after its file was removed, and after everything was
-// replaced.
+// A pinned body stays readable after its file is removed, and after a restore replaces all bodies.
 func TestPinOutlivesFilesAndGenerations(t *testing.T) {
 	n := mustOpenNode(t, t.TempDir())
 	n.append(100, 300)
@@ -131,8 +130,7 @@ func TestPinOutlivesFilesAndGenerations(t *testing.T) {
 	}
 }
 
-// removedButOpen are the files of dir that this process has open and that have
-// no name any more. Linux only.
+// removedButOpen returns the deleted files in dir that this process still has open. It returns nil except on Linux.
 func removedButOpen(t *testing.T, dir string) (removed []string) {
 	t.Helper()
 	if runtime.GOOS != "linux" {
@@ -147,8 +145,7 @@ func removedButOpen(t *testing.T, dir string) (removed []string) {
 	return removed
 }
 
-// A body in the middle of a segment may be gone; that is an error, not another
-// body.
+// Reading a deleted body whose number lies within a live segment's range must fail, not return another body.
 func TestDeadBodyOfALivingSegment(t *testing.T) {
 	n := mustOpenNode(t, t.TempDir())
 	n.append(100, 10)
@@ -258,7 +255,7 @@ func transfer(t *testing.T, from, to *bodyNode) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	from.kill(between(1, from.machine.Next)) // what is open is held
+	from.kill(between(1, from.machine.Next)) // the open reader must keep the snapshot's files alive
 	mustSnapshot(t, from)
 	size, err := io.CopyBuffer(struct{ io.Writer }{sink}, struct{ io.Reader }{r}, make([]byte, 777))
 	if err != nil || size != meta.Size {
@@ -289,7 +286,7 @@ func TestTransferToAnotherNode(t *testing.T) {
 	if len(to.machine.Live) != live {
 		t.Fatalf("%d bodies are live, want %d", len(to.machine.Live), live)
 	}
-	if err := to.check(); err != nil { // of the files, those from before go with the next snapshot
+	if err := to.check(); err != nil { // skip checkFiles: the old files remain until the next snapshot
 		t.Fatal(err)
 	}
 	mustCheck(t, from)
@@ -302,7 +299,7 @@ func TestTransferToAnotherNode(t *testing.T) {
 	mustCheck(t, mustOpenNode(t, dir))
 }
 
-// Whatever is cut off or flipped on the way, the other node is as it was.
+// A truncated or corrupted snapshot transfer must leave the receiver unchanged.
 func TestDamagedTransferIsRefused(t *testing.T) {
 	from := mustOpenNode(t, t.TempDir())
 	from.append(20, 50)
@@ -340,7 +337,7 @@ func TestDamagedTransferIsRefused(t *testing.T) {
 	}
 	for at := len(transferMagic); at < len(whole); at += 5 * step {
 		if at >= bodies && at < len(whole)-frameHeader-8 {
-			continue // in the frame of a body, which is then damaged
+			continue // a flip here damages only one body, and the transfer succeeds
 		}
 		flipped := slices.Clone(whole)
 		flipped[at] ^= 1 << (at % 8)
@@ -349,7 +346,7 @@ func TestDamagedTransferIsRefused(t *testing.T) {
 	refused("longer by", 1, append(slices.Clone(whole), 0))
 }
 
-// A stream that a newer program sends is no state, and not stored as one.
+// A transfer stream from a newer release must be rejected, not mistaken for a local snapshot state and stored.
 func TestTransferOfAnotherVersionIsRefused(t *testing.T) {
 	to := mustOpenNode(t, t.TempDir())
 	to.append(100, 60)
@@ -365,12 +362,12 @@ func TestTransferOfAnotherVersionIsRefused(t *testing.T) {
 	mustCheck(t, to)
 }
 
-// One rotten body at the sender does not keep all others: it is damaged at the
-// receiver, too, which gets it from a third node.
+// One corrupt body at the sender must not block the transfer. The body stays corrupt at the receiver, which repairs it
+// from a third node.
 func TestDamagedBodyTravelsAsItIs(t *testing.T) {
 	from := damagedNode(t, t.TempDir())
-	flip(t, from.list[0].path, frameOf60(20))               // the number of body 20: told by the index
-	flip(t, from.list[0].path, frameOf60(30)+atFrameLength) // the length of body 30
+	flip(t, from.list[0].path, frameOf60(20))               // corrupt body 20's number; the index has the right one
+	flip(t, from.list[0].path, frameOf60(30)+atFrameLength) // corrupt body 30's length
 	to := mustOpenNode(t, t.TempDir())
 	transfer(t, from, to)
 	read, found := to.Pin(10)
@@ -391,7 +388,7 @@ func TestDamagedBodyTravelsAsItIs(t *testing.T) {
 	}
 }
 
-// A stream, as a node without a disk has it, becomes segments.
+// A body stream from the in-memory store of a diskless node is stored as segments.
 func TestStreamBecomesSegments(t *testing.T) {
 	memory := NewBodies()
 	for number := uint64(1); number <= 200; number++ {
@@ -442,8 +439,8 @@ func TestStreamBecomesSegments(t *testing.T) {
 	}
 }
 
-// TestSegmentsAgainstMap runs random rounds of appending, dying, snapshots that
-// succeed or are given up, restarts and transfers.
+// TestSegmentsAgainstMap runs random rounds of appends, deletions, completed and canceled snapshots, restarts and
+// transfers.
 func TestSegmentsAgainstMap(t *testing.T) {
 	for seed := range testenv.Size[uint64](t, 2, 8, 8) {
 		random := rand.New(rand.NewPCG(seed, 3))
@@ -490,10 +487,10 @@ func TestSegmentsAgainstMap(t *testing.T) {
 	}
 }
 
-// TestSegmentsConcurrently has readers and an appender beside snapshots; it is
-// for the race detector, and for bodies that vanish while they move to disk.
+// TestSegmentsConcurrently runs readers and an appender concurrently with snapshots. It looks for data races, and for
+// bodies that disappear while they move to disk.
 func TestSegmentsConcurrently(t *testing.T) {
-	const total, keep = 20_000, 7 // every seventh body lives
+	const total, keep = 20_000, 7 // every seventh body stays live
 	n := mustOpenNode(t, t.TempDir())
 	var group sync.WaitGroup
 	appended := make(chan uint64, 64)
@@ -581,8 +578,7 @@ func TestSegmentsMisuse(t *testing.T) {
 	n.Append(113, nil)
 }
 
-// An open reader holds the files of its snapshot, also for a restore that has
-// not happened yet.
+// An open snapshot reader keeps the snapshot's files on disk, even for a restore that has not started yet.
 func TestOpenReaderHoldsItsFiles(t *testing.T) {
 	n := mustOpenNode(t, t.TempDir())
 	n.append(100, 100)
@@ -605,8 +601,7 @@ func TestOpenReaderHoldsItsFiles(t *testing.T) {
 	mustCheck(t, n)
 }
 
-// A snapshot that ends after the bodies were replaced must not bring its own
-// back.
+// A snapshot that finishes after a restore has replaced the bodies must not bring the old bodies back.
 func TestGenerationChangesDuringASnapshot(t *testing.T) {
 	n := mustOpenNode(t, t.TempDir())
 	n.append(100, 100)

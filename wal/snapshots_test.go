@@ -39,7 +39,7 @@ func createSink(t *testing.T, s *Snapshots, index, term uint64) raft.SnapshotSin
 
 func stateOf(index uint64, size int) []byte { return bodyOf(index, size) }
 
-// take makes a snapshot, written in pieces of many sizes.
+// take creates a snapshot, writing its state in pieces of varying size.
 func take(s *Snapshots, index, term uint64, size int) (string, error) {
 	sink, err := s.Create(1, index, term, voters, index-1, nil)
 	if err != nil {
@@ -175,7 +175,7 @@ func TestReaderOutlivesItsSnapshot(t *testing.T) {
 	}
 }
 
-// damages are ways in which a snapshot of more than 1,000 bytes can rot.
+// damages lists ways to corrupt a snapshot of more than 1,000 bytes.
 var damages = []struct {
 	name   string
 	damage func(dir string) error
@@ -228,7 +228,7 @@ func TestDamagedNewestSnapshotIsNotPassedOver(t *testing.T) {
 				t.Errorf("open of the store: got %v, want ErrCorrupt with advice", err)
 			}
 			if strings.Contains(tt.name, "meta") {
-				return // a running store read it before
+				return // an open store has already read the meta file
 			}
 			if _, _, err := s.Open(id); !errors.Is(err, ErrCorrupt) {
 				t.Errorf("open of the snapshot: got %v, want ErrCorrupt", err)
@@ -240,8 +240,8 @@ func TestDamagedNewestSnapshotIsNotPassedOver(t *testing.T) {
 	}
 }
 
-// A flipped bit anywhere in a meta file is found, also where JSON reads the same: in
-// the name of a member that is 0, or in the case of a letter.
+// Any bit flip in a meta file must be detected, even if the JSON decodes to the same value, as with a flip in the name
+// of a zero-valued member or in the case of a letter.
 func TestEveryBitOfMetaCounts(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "snapshots")
 	id := mustTake(t, openSnapshots(t, dir), 10, 1, 100)
@@ -275,8 +275,7 @@ func TestEveryBitOfMetaCounts(t *testing.T) {
 	}
 }
 
-// leaveOlder puts a snapshot up to entry 10 beside the newer one of dir, as a crash
-// does that prevents its removal.
+// leaveOlder adds a snapshot at index 10 next to the newer one in dir, as if a crash had prevented its removal.
 func leaveOlder(t *testing.T, dir string) (id string) {
 	t.Helper()
 	other := filepath.Join(t.TempDir(), "snapshots")
@@ -304,8 +303,8 @@ func TestStartRemovesOlderSnapshots(t *testing.T) {
 	}
 }
 
-// TestPowerCutDuringSnapshot cuts the power after each call that a second
-// snapshot makes: the next start finds it whole, or else the one before it.
+// TestPowerCutDuringSnapshot cuts the power after each file system call of a second snapshot. The next start must find
+// either that snapshot complete, or the previous one.
 func TestPowerCutDuringSnapshot(t *testing.T) {
 	const size = 2*pieceSize + 5
 	var withNew, without int

@@ -19,7 +19,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// putWithBolt writes pairs of a key and a stored value with raft-boltdb alone, as earlier releases do.
+// putWithBolt writes pairs of key and raw value directly with raft-boltdb, as earlier releases did.
 func putWithBolt(path string, pairs ...[]byte) error {
 	db, err := raftboltdb.New(raftboltdb.Options{Path: path, NoSync: true})
 	if err != nil {
@@ -31,15 +31,15 @@ func putWithBolt(path string, pairs ...[]byte) error {
 	return errors.Join(err, db.Close())
 }
 
-// stableImage is an intact stable store.
+// stableImage is the file content of an intact stable store, with the values it holds.
 type stableImage struct {
 	name   string
 	file   []byte
 	values stableValues
 }
 
-// stableImages returns stores after each of their first writes, from this release and from earlier
-// ones. The last has values that need branch and overflow pages.
+// stableImages returns images of a stable store after each of its first writes, as written by this release and by
+// earlier ones. The last image has values that need bbolt branch and overflow pages.
 func stableImages(t *testing.T) (images []stableImage) {
 	t.Helper()
 	number := func(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
@@ -69,7 +69,7 @@ func stableImages(t *testing.T) (images []stableImage) {
 			t.Fatal(err)
 		}
 	}
-	vote(t, s, 2, "node-c") // not raft's order, so that only the next write is the newest
+	vote(t, s, 2, "node-c") // unlike raft, vote before setting the term, so that the term is the newest write
 	values[string(keyTerm)], values[string(keyVote)] = number(4), append(number(2), "node-c"...)
 	if err := s.SetUint64(keyTerm, 4); err != nil {
 		t.Fatal(err)
@@ -77,8 +77,8 @@ func stableImages(t *testing.T) (images []stableImage) {
 	return append(images, stableImage{"large values", read(t, path), values})
 }
 
-// checkStableOnDisk requires that Verify and a start agree on a damaged file: either both find the
-// term and vote, and the store goes on working, or both report the damage and leave the file alone.
+// checkStableOnDisk checks that Verify and OpenStable agree on a damaged file. Either both find the term and vote and
+// the store keeps working, or both report the damage and leave the file unchanged.
 func checkStableOnDisk(t *testing.T, dir, what string, file []byte, want facts) (survived bool) {
 	t.Helper()
 	path := filepath.Join(dir, StableFile)
@@ -107,7 +107,7 @@ func checkStableOnDisk(t *testing.T, dir, what string, file []byte, want facts) 
 	return true
 }
 
-// usedOffsets returns the offsets of a file except those in long runs of zeros.
+// usedOffsets returns every offset in a file that is not inside a long run of zeros.
 func usedOffsets(file []byte) (offsets []int) {
 	const margin = 16
 	for at := range file {
@@ -120,7 +120,7 @@ func usedOffsets(file []byte) (offsets []int) {
 
 func TestStableSurvivesOrReportsEveryBitFlip(t *testing.T) {
 	random, dir := rand.New(rand.NewPCG(1, 1)), t.TempDir()
-	onDisk := testenv.Size(t, 1000, 100, 1) // one in so many, because each costs several syncs
+	onDisk := testenv.Size(t, 1000, 100, 1) // test only one in onDisk flips on disk, because each costs several syncs
 	for _, image := range stableImages(t) {
 		reported := 0
 		for _, at := range usedOffsets(image.file) {
@@ -171,7 +171,7 @@ func TestStableSurvivesADamagedMetaPage(t *testing.T) {
 	}
 }
 
-// A crash leaves the data pages of a write, and any part of its meta page.
+// A crash can leave a write's data pages complete, but only part of its meta page.
 func TestStableStartsAfterATornMetaPage(t *testing.T) {
 	images, pageSize := stableImages(t), os.Getpagesize()
 	for i := 2; i < len(images)-1; i++ {
@@ -191,8 +191,8 @@ func TestStableStartsAfterATornMetaPage(t *testing.T) {
 	}
 }
 
-// crashesBetween returns what a crash can leave of one transaction: any of its data pages, or all
-// of them and either end of its meta page.
+// crashesBetween returns the files that a crash during one transaction can leave: any subset of its data pages, or all
+// of them plus the start or the end of its meta page.
 func crashesBetween(before, after []byte) (files [][]byte) {
 	pageSize := os.Getpagesize()
 	data := boltFirstDataPage * pageSize
@@ -215,7 +215,7 @@ func crashesBetween(before, after []byte) (files [][]byte) {
 func TestStableSurvivesACrashDuringItsRepair(t *testing.T) {
 	dir, pageSize := t.TempDir(), os.Getpagesize()
 	path := filepath.Join(dir, StableFile)
-	steps := []func() error{ // the commits of OpenStable
+	steps := []func() error{ // the writes that OpenStable commits, in order
 		func() error {
 			f, err := lockStableFile(path, true, 0)
 			if err != nil {
@@ -223,7 +223,7 @@ func TestStableSurvivesACrashDuringItsRepair(t *testing.T) {
 			}
 			return errors.Join(f.rollForward(), f.Close())
 		},
-		func() error { // rebuilds the freelist
+		func() error { // opening with bbolt rebuilds the freelist
 			db, err := bbolt.Open(path, 0, &bbolt.Options{NoSync: true})
 			if err != nil {
 				return err

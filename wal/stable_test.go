@@ -51,7 +51,7 @@ func TestStableKeepsVoteWhole(t *testing.T) {
 	vote(t, s, 7, "node-a")
 	checkVote(t, s, 7, "node-a")
 
-	// The process ends between raft's two writes.
+	// Simulate a crash between the two writes with which raft records a vote.
 	if err := s.SetUint64(keyVoteTerm, 8); err != nil {
 		t.Fatal(err)
 	}

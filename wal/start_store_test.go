@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// startStore has entries written, and returns where the end of their sync is told.
+// startStore calls StartStore for a range of entries, and returns a channel that receives the result of their sync.
 func startStore(t *testing.T, l *Log, from, to uint64) <-chan error {
 	t.Helper()
 	synced := make(chan error, 1)
@@ -37,7 +37,7 @@ func TestStartStoreLetsOnlyReadersPassItsSync(t *testing.T) {
 			}
 			written, changed := l.Written(), make(chan error, 1)
 			go func() { changed <- change(l) }()
-			time.Sleep(20 * time.Millisecond) // for what must not happen
+			time.Sleep(20 * time.Millisecond) // give the change time to run, in case it wrongly skips the wait
 			if len(synced) > 0 || len(changed) > 0 || l.Written() != written {
 				t.Error("the sync was not waited for")
 			}

@@ -11,13 +11,14 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// unorderedFiles is a file system without a journal: any subset of the changes of names since a directory's
-// last sync may survive a power cut. It compares listings, so it also sees what tidwall does by itself.
+// unorderedFiles simulates a file system without a journal: any subset of the name changes since a directory's last
+// sync may survive a power cut. It compares directory listings, so it also sees the changes that tidwall makes
+// directly.
 type unorderedFiles struct {
 	osFiles
 	t       *testing.T
-	durable map[string]string // contents by name; nil: no power cuts yet
-	check   func(dir string)  // is given each directory that a power cut can leave
+	durable map[string]string // synced file contents by name; nil disables power cuts
+	check   func(dir string)  // called with each directory state that a power cut can leave
 }
 
 func (f *unorderedFiles) list(dir string) map[string]string {
@@ -34,7 +35,7 @@ func (f *unorderedFiles) syncDir(dir string) error {
 		return nil
 	}
 	now := f.list(dir)
-	// A change is known by the content that it moves, which keeps a rename atomic.
+	// Identify each change by the file content that it affects, so that a rename stays atomic.
 	var changes []string
 	for _, pair := range [][2]map[string]string{{f.durable, now}, {now, f.durable}} {
 		for name, content := range pair[0] {
@@ -68,20 +69,20 @@ func (f *unorderedFiles) syncDir(dir string) error {
 func TestTruncationSurvivesAnyOrderOfNames(t *testing.T) {
 	for _, tt := range []struct {
 		name                  string
-		from, to, first, last uint64 // the range to delete, and the one that stays
+		from, to, first, last uint64 // the range to delete, and the range that remains
 	}{
 		{"back, within a segment", 12, 30, 1, 11},
 		{"back, between segments", 17, 30, 1, 16},
 		{"front", 1, 29, 30, 30},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			dir := writeLog(t, 30, 200, 1900) // eight entries in a segment
+			dir := writeLog(t, 30, 200, 1900) // eight entries per segment
 			cuts := 0
 			f := &unorderedFiles{t: t, check: func(after string) {
 				cuts++
 				l, err := OpenLog(after, LogOptions{Key: testKey, SegmentSize: 1900, NoSync: true})
 				if err != nil {
-					t.Error(err) // not Fatal: the other log holds its locks
+					t.Error(err) // t.Fatal is unsafe here: the log under test holds its locks
 					return
 				}
 				defer l.Close()
@@ -125,7 +126,7 @@ func TestSegmentThatChangesUnderARunningLogIsCorrupt(t *testing.T) {
 	}
 }
 
-// pausedReset holds a reset at the moment when the log has no directory.
+// pausedReset is a file system that pauses a log reset while the log's directory is moved away.
 type pausedReset struct {
 	slowFiles
 	moved, resume chan struct{}

@@ -12,8 +12,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// modelEntry is an entry of random size and content: empty ones, ones of zeros and
-// ones that end in zeros are among them.
+// modelEntry returns an entry of random size and content. It may be empty, all zeros, or end in zeros.
 func modelEntry(r *rand.Rand, index uint64) *raft.Log {
 	e := &raft.Log{Index: index, Term: 7, Type: raft.LogCommand}
 	switch size := []int{0, r.IntN(30), r.IntN(500), r.IntN(4000)}[r.IntN(4)]; r.IntN(4) {
@@ -28,14 +27,14 @@ func modelEntry(r *rand.Rand, index uint64) *raft.Log {
 	return e
 }
 
-// disk is what a segment has on a disk that writes whole sectors: batches that were
-// synced, one that was not, and zeros.
+// disk models a log segment on a disk that writes whole sectors. The segment has synced batches, one unsynced batch,
+// and zero-fill.
 type disk struct {
 	entries []*raft.Log
-	acked   uint64 // entries that were synced
-	synced  []byte // their bytes
+	acked   uint64 // number of synced entries
+	synced  []byte // encoded bytes of the synced entries
 	old     []byte // the file before the last batch was written
-	written []byte // and after it
+	written []byte // the file after the last batch was written
 }
 
 func newDisk(r *rand.Rand) *disk {
@@ -61,8 +60,8 @@ func newDisk(r *rand.Rand) *disk {
 	return d
 }
 
-// crash returns the file with each sector as it is now or as it was, and one of
-// the lengths that it had.
+// crash returns the file as a power cut leaves it: size bytes long, with the new content in the sectors that isWritten
+// selects and the old content in the others.
 func (d *disk) crash(isWritten func(sector int) bool, size int) []byte {
 	b := make([]byte, len(d.written))
 	copy(b, d.old)
@@ -74,7 +73,7 @@ func (d *disk) crash(isWritten func(sector int) bool, size int) []byte {
 	return b[:size]
 }
 
-// start reads a file as a start does; last is the last entry that was found.
+// start scans a segment file as startup does, and returns the index of the last entry found.
 func (d *disk) start(file []byte) (last uint64, err error) {
 	cipher := newEntryCipher(testKey)
 	end, next, err := scanSegment(file, 1, func(e *raft.Log) error {
@@ -89,8 +88,8 @@ func (d *disk) start(file []byte) (last uint64, err error) {
 	return next - 1, err
 }
 
-// A power cut leaves any of the sectors of a batch, and of the last one a part: the
-// log starts, with all that was acknowledged.
+// A power cut can persist any subset of the last batch's sectors, and only part of its final sector. The log must open
+// with every acknowledged entry.
 func TestAnySectorsOfTheLastBatch(t *testing.T) {
 	seeds := testenv.Size[uint64](t, 400, 4000, 4000)
 	for seed := range seeds {
@@ -111,8 +110,7 @@ func TestAnySectorsOfTheLastBatch(t *testing.T) {
 	}
 }
 
-// The same for a batch that begins at each place of a sector, and each choice of
-// its sectors.
+// Recovery must work for a batch that starts at every offset in a sector, with every subset of its sectors persisted.
 func TestEachChoiceOfSectors(t *testing.T) {
 	for at := range sectorSize {
 		d := &disk{entries: entries(1, 4, 1, 300), acked: 1}
@@ -131,14 +129,14 @@ func TestEachChoiceOfSectors(t *testing.T) {
 	}
 }
 
-// Damage of what was acknowledged is refused: any bit, and any sector that has
-// become another one. Sectors that are zeros are what a crash leaves.
+// Corruption of acknowledged data must be rejected, whether it is a flipped bit or a sector of garbage. All-zero
+// sectors are excluded, because a crash can also leave those.
 func TestDamageBeforeZerosIsRefused(t *testing.T) {
 	seeds := testenv.Size[uint64](t, 400, 4000, 4000)
 	for seed := range seeds {
 		r := rand.New(rand.NewPCG(seed, 2))
 		d := newDisk(r)
-		records := len(segmentOf(d.entries)) // as many bytes as in batches
+		records := len(segmentOf(d.entries)) // batching does not change the encoded size
 		damaged := bytes.Clone(d.written)
 		var what string
 		if r.IntN(2) == 0 {
@@ -162,8 +160,7 @@ func TestDamageBeforeZerosIsRefused(t *testing.T) {
 	}
 }
 
-// hasZeroSector reports whether the record of index, at end, has a sector of zeros
-// by nature.
+// hasZeroSector reports whether the uncorrupted record at offset end already contains a sector of zeros.
 func (d *disk) hasZeroSector(end int) bool {
 	_, size, err := nextFrame(d.written[end:])
 	return err != nil || hasZeroSector(d.written[:end+size], end)

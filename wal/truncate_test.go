@@ -25,7 +25,7 @@ func TestDeleteFrontRetainsBytes(t *testing.T) {
 	if l.Bytes() != before {
 		t.Errorf("files were removed though there are fewer than RetainBytes behind")
 	}
-	checkEntry(t, l, entry(2, 1, 4000)) // a follower that lags may still ask
+	checkEntry(t, l, entry(2, 1, 4000)) // a lagging follower may still need this entry
 	if got := l.Oldest(); got != 1 {
 		t.Errorf("oldest entry on disk: got %d, want 1", got)
 	}
@@ -61,7 +61,7 @@ func TestEngineIsReopenedAfterManyForgottenSegments(t *testing.T) {
 	engines := map[any]bool{}
 	l.engine.(*tidwall).forgotten = reopenAfter - 50
 	for range 4 {
-		store(t, l, entries(next, next+19, 1, 30)) // a segment each
+		store(t, l, entries(next, next+19, 1, 30)) // each entry fills a segment
 		next += 20
 		if err := l.DeleteRange(1, next-2); err != nil {
 			t.Fatal(err)
@@ -109,7 +109,7 @@ func TestDeleteOfAllIsAReset(t *testing.T) {
 	if got := l.Oldest(); got != 0 {
 		t.Errorf("oldest entry of an empty log: got %d, want 0", got)
 	}
-	store(t, l, entries(7, 9, 2, 10)) // any index, here a lower one
+	store(t, l, entries(7, 9, 2, 10)) // an empty log accepts any index, even a lower one
 	checkBounds(t, l, 7, 9)
 	if got := l.Oldest(); got != 7 {
 		t.Errorf("oldest entry: got %d, want 7", got)
@@ -166,9 +166,9 @@ func TestMisuseChangesNothing(t *testing.T) {
 	}
 }
 
-// model is the log as a map.
+// model is a reference implementation of the log, backed by a map.
 type model struct {
-	first, last uint64 // 0, 0: empty
+	first, last uint64 // both 0 for an empty log
 	logs        map[uint64]*raft.Log
 }
 
@@ -220,9 +220,9 @@ func runModel(t *testing.T, random *rand.Rand) {
 			batch := entries(next, next+random.Uint64N(8), term, random.IntN(600))
 			store(t, l, batch)
 			m.store(batch)
-		case op < 14: // the front, as raft compacts
+		case op < 14: // delete from the front, as raft's compaction does
 			m.delete(t, l, m.first, m.first+random.Uint64N(m.last-m.first+1))
-		case op < 17: // the back, as a follower does
+		case op < 17: // delete from the back, as a follower does on a conflict
 			from := m.first + random.Uint64N(m.last-m.first+1)
 			term++
 			m.delete(t, l, from, m.last)
@@ -238,7 +238,7 @@ func runModel(t *testing.T, random *rand.Rand) {
 	}
 }
 
-// adopt takes over that deleted entries at the front are back after a restart.
+// adopt updates the model after a restart, which can bring back entries that were deleted from the front.
 func (m *model) adopt(t *testing.T, l *Log) {
 	t.Helper()
 	first, _ := l.FirstIndex()
@@ -261,7 +261,7 @@ func (m *model) compare(t *testing.T, l *Log, random *rand.Rand) {
 	}
 }
 
-// syncLog notes which directories are synced.
+// syncLog is a file system that records which directories are synced.
 type syncLog struct {
 	osFiles
 	dirs []string
@@ -298,11 +298,11 @@ func TestDirectoryIsSyncedWithEachChangeOfNames(t *testing.T) {
 }
 
 func TestDeleteFrontKeepsWhatIsNeeded(t *testing.T) {
-	// 100 entries of 4,000 bytes, 3 in a segment; all but the last 10 are deleted.
+	// The log has 100 entries of 4,000 bytes, 3 per segment. All but the last 10 are deleted.
 	for _, c := range []struct {
 		name     string
 		needed   Needed
-		from, to uint64 // where the first entry that stays is
+		from, to uint64 // allowed range for the oldest index left on disk
 	}{
 		{"nobody", Needed{Nothing, Nothing}, 80, 85},
 		{"a member that is behind", Needed{60, Nothing}, 55, 60},
@@ -333,7 +333,7 @@ func TestDeleteFrontKeepsWhatIsNeeded(t *testing.T) {
 	}
 }
 
-// slowFiles takes a while to remove a file.
+// slowFiles is a file system that calls removing on each removal, to simulate a slow disk.
 type slowFiles struct {
 	osFiles
 	removing func()
@@ -344,7 +344,7 @@ func (f slowFiles) removeAll(path string) error {
 	return f.osFiles.removeAll(path)
 }
 
-// A disk that is slow to remove many segments does not hang.
+// Slowly removing many segments must not be reported as a hung disk.
 func TestRemovalOfManySegmentsIsNoStall(t *testing.T) {
 	var l *Log
 	var longest time.Duration
@@ -358,7 +358,7 @@ func TestRemovalOfManySegmentsIsNoStall(t *testing.T) {
 			longest = max(longest, l.Busy())
 		}},
 	})
-	store(t, l, entries(1, 200, 1, 30)) // a segment each
+	store(t, l, entries(1, 200, 1, 30)) // each entry fills a segment
 	if err := l.DeleteRange(1, 199); err != nil {
 		t.Fatal(err)
 	}
@@ -367,7 +367,7 @@ func TestRemovalOfManySegmentsIsNoStall(t *testing.T) {
 	}
 }
 
-// slowDirectory calls a function for each sync of a directory.
+// slowDirectory is a file system that calls synced on each directory sync.
 type slowDirectory struct {
 	syncLog
 	synced func()
@@ -375,7 +375,7 @@ type slowDirectory struct {
 
 func (f *slowDirectory) syncDir(string) error { f.synced(); return nil }
 
-// The watchdog goes by Busy.
+// The watchdog detects hung writes through Busy, so Busy must not add up the time of all the removals.
 func TestRemovalOfManySegmentsIsNoHungWrite(t *testing.T) {
 	const fsync = 400 * time.Millisecond
 	now, longest := time.Now(), time.Duration(0)

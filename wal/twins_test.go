@@ -12,9 +12,8 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// A node without a disk, and every simulation, runs on twins in memory: raft's own
-// log and stable store, and Bodies. These tests hold each pair to one contract:
-// whatever is done to both, both answer alike.
+// Diskless nodes and simulations use in-memory stores: raft's own log and stable store, and Bodies. These tests check
+// that each behaves like its on-disk counterpart under the same operations.
 
 func TestLogTwins(t *testing.T) {
 	for seed := range testenv.Size[uint64](t, 1, 6, 6) {
@@ -33,7 +32,7 @@ func TestLogTwins(t *testing.T) {
 	}
 }
 
-// logStep does one thing that raft does to a log, to both.
+// logStep applies one random raft log operation to both stores.
 func logStep(random *rand.Rand, disk, memory raft.LogStore, term *uint64) (what string, err error) {
 	first, _ := memory.FirstIndex()
 	last, _ := memory.LastIndex()
@@ -47,12 +46,12 @@ func logStep(random *rand.Rand, disk, memory raft.LogStore, term *uint64) (what 
 		return fmt.Sprintf("delete %d to %d", from, to), do(func(s raft.LogStore) error { return s.DeleteRange(from, to) })
 	}
 	switch n := random.Uint64N(12); {
-	case n == 0 && last > first: // a snapshot covers the front
+	case n == 0 && last > first: // compact the front, as after a snapshot
 		return remove(first, first+random.Uint64N(last-first))
-	case n == 1 && last > first: // entries of a leader that is none any more
+	case n == 1 && last > first: // truncate the entries of a deposed leader
 		*term++
 		return remove(first+1+random.Uint64N(last-first), last)
-	case n == 2 && first > 0 && random.IntN(3) == 0: // a snapshot from the leader
+	case n == 2 && first > 0 && random.IntN(3) == 0: // drop the whole log, as after installing the leader's snapshot
 		return remove(first, last)
 	default:
 		batch := entries(last+1, last+1+random.Uint64N(9), *term, random.IntN(300))
@@ -72,7 +71,7 @@ func sameLogs(random *rand.Rand, disk, memory raft.LogStore) error {
 		return fmt.Errorf("entries %d to %d on disk, %d to %d in memory", bounds[0], bounds[2], bounds[1], bounds[3])
 	}
 	for range 5 {
-		index := bounds[0] + random.Uint64N(bounds[2]-bounds[0]+3) // two behind the end as well
+		index := bounds[0] + random.Uint64N(bounds[2]-bounds[0]+3) // includes two indexes past the end
 		var got, want raft.Log
 		gotErr, wantErr := disk.GetLog(index, &got), memory.GetLog(index, &want)
 		if gotErr != wantErr { //nolint:errorlint // raft compares ErrLogNotFound itself
@@ -116,12 +115,12 @@ func TestStableTwins(t *testing.T) {
 		for _, key := range []string{"key0", "key1", "key2", "key3", "key4", string(keyVoteCandidate)} {
 			got, gotErr := disk.Get([]byte(key))
 			want, wantErr := memory.Get([]byte(key))
-			if !bytes.Equal(got, want) || fmt.Sprint(gotErr) != fmt.Sprint(wantErr) { // raft compares the text
+			if !bytes.Equal(got, want) || fmt.Sprint(gotErr) != fmt.Sprint(wantErr) { // raft compares error texts, so they must match
 				t.Errorf("step %d: %s is %q, %v on disk, %q, %v in memory", step, key, got, gotErr, want, wantErr)
 			}
 		}
 		for _, key := range [][]byte{keyTerm, keyVoteTerm} {
-			got, _ := disk.GetUint64(key) // of a key that was not set: 0, with an error or without
+			got, _ := disk.GetUint64(key) // an unset key returns 0, with or without an error
 			if want, _ := memory.GetUint64(key); got != want {
 				t.Errorf("step %d: %s is %d on disk, %d in memory", step, key, got, want)
 			}
@@ -153,7 +152,7 @@ func TestBodyTwins(t *testing.T) {
 			if !bytes.Equal(fromMemory.Bytes(), fromDisk.Bytes()) {
 				t.Fatalf("seed %d: the streams for another node differ", seed)
 			}
-			if random.IntN(4) == 0 { // a snapshot from the leader
+			if random.IntN(4) == 0 { // simulate installing a snapshot from the leader
 				openBoth(t, disk, memory, fromMemory.Bytes())
 			}
 			for number, size := range live {
@@ -169,7 +168,7 @@ func TestBodyTwins(t *testing.T) {
 	}
 }
 
-// openBoth replaces the bodies of both by those of a stream.
+// openBoth replaces the bodies in both stores with the bodies in stream.
 func openBoth(t *testing.T, disk *bodyNode, memory *Bodies, stream []byte) {
 	t.Helper()
 	for _, open := range []func() (func(), error){

@@ -20,7 +20,7 @@ func TestNoSyncLogWritesWithoutSyncing(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	const entries = 10 // in several segments
+	const entries = 10 // enough to span several segments
 	for i := range uint64(entries) {
 		if err := log.StoreLog(&raft.Log{Index: i + 1, Term: 1, Data: make([]byte, 100)}); err != nil {
 			t.Fatal(err)

@@ -75,7 +75,7 @@ func TestVerifyFindsDamage(t *testing.T) {
 	for _, tt := range []struct {
 		name    string
 		damage  func(t *testing.T, dir string) error
-		problem string // "": none
+		problem string // expected problem text; empty for none
 		note    string
 	}{
 		{"flip in the log", func(t *testing.T, dir string) error {
@@ -151,8 +151,7 @@ func TestVerifyFindsDamage(t *testing.T) {
 	}
 }
 
-// A log whose newest file was removed is as one that ended there, but for a file that
-// is full and not followed by another.
+// A log whose newest file was deleted looks like an intact shorter log. The only hint is that its last file is full.
 func TestVerifyNotesAFullLastFile(t *testing.T) {
 	dir := t.TempDir()
 	stable := openStable(t, filepath.Join(dir, StableFile))
@@ -231,12 +230,12 @@ func TestVerifyRefusesOtherDirectories(t *testing.T) {
 	}
 }
 
-// The state is read, and what it refers to must be there.
+// Verify must decode the snapshot's state, and check that every body it refers to exists.
 func TestVerifyDecodesTheState(t *testing.T) {
 	dir := t.TempDir()
 	n := mustOpenNode(t, dir)
 	n.append(100, bodies60)
-	n.kill(every(10, 0)) // they stay in no segment
+	n.kill(every(10, 0)) // these bodies are never written to a segment
 	mustSnapshot(t, n)
 	stable := openStable(t, filepath.Join(dir, StableFile))
 	log := openLog(t, filepath.Join(dir, LogDir), LogOptions{})
@@ -322,7 +321,7 @@ func TestVerifyReadsSegments(t *testing.T) {
 		if r := verify(t, dir); len(r.Problems) != 1 || !strings.Contains(r.Problems[0], tt.path) {
 			t.Errorf("%s: got problems %v, want one about %s", tt.name, r.Problems, tt.path)
 		}
-		if tt.name != "flip in a page" { // that is found when a body is read
+		if tt.name != "flip in a page" { // a corrupt index page is detected only when a body is read
 			if _, err := openNode(dir, quickFiles{}, smallLimits); !errors.Is(err, ErrCorrupt) {
 				t.Errorf("%s: a start got %v, want ErrCorrupt", tt.name, err)
 			}

@@ -14,7 +14,7 @@ type payment struct {
 	Cents int    `json:"cents"`
 }
 
-// ledger stands for a database with a balance and an inbox table.
+// ledger simulates a database with a balance and an inbox table.
 type ledger struct {
 	mu      sync.Mutex
 	inbox   map[string]bool
@@ -28,8 +28,8 @@ func (l *ledger) Seen(_ context.Context, key string) (bool, error) {
 	return l.inbox[key], nil
 }
 
-// credit is one transaction: INSERT INTO inbox … ON CONFLICT DO NOTHING, and the UPDATE only if that
-// has inserted a row.
+// credit simulates one transaction: INSERT INTO inbox … ON CONFLICT DO NOTHING, followed by the UPDATE only if a row
+// was inserted.
 func (l *ledger) credit(key string, cents int) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -45,7 +45,7 @@ func Example() {
 	client, queueURL, cleanup := exampleQueue( // an *sqs.Client, and a queue with three messages
 		`{"id": "p1", "cents": 500}`,
 		`{"id": "p2", "cents": 250}`,
-		`{"id": "p1", "cents": 500}`, // the producer has retried
+		`{"id": "p1", "cents": 500}`, // a duplicate from a producer retry
 	)
 	defer cleanup()
 	db := &ledger{inbox: map[string]bool{}}
@@ -61,10 +61,10 @@ func Example() {
 		Inbox: db,
 		Key: func(m *work.Message) string {
 			var p payment
-			_ = json.Unmarshal([]byte(m.Body), &p) // the handler reports a bad body
+			_ = json.Unmarshal([]byte(m.Body), &p) // the handler reports an invalid body
 			return p.ID
 		},
-		MaxMessages: 3, // a service omits this, and passes Run a context from signal.NotifyContext
+		MaxMessages: 3, // a real service omits this, and passes Run a context from signal.NotifyContext
 	})
 	if err := worker.Run(context.Background()); err != nil {
 		fmt.Println(err)

@@ -36,7 +36,8 @@ type fixture struct {
 	queue, dead string
 	began       time.Time
 
-	// intercept, if set before a worker starts, sees each of its requests. It calls send to pass one on.
+	// intercept, if set before a worker starts, is called for each of the worker's requests. Calling send forwards the
+	// request to the broker.
 	intercept func(ctx context.Context, input any, send func() error) error
 
 	mu       sync.Mutex
@@ -45,13 +46,14 @@ type fixture struct {
 	sent     int
 }
 
-// attempt is a call of the handler.
+// attempt records one call of the handler.
 type attempt struct {
 	work.Message
 	at time.Duration
 }
 
-// inBubble runs a test with a queue of that name. A maxReceiveCount of 0 gives it no redrive policy.
+// inBubble runs test in a synctest bubble, with a broker and the named queue. A maxReceiveCount of 0 means no redrive
+// policy.
 func inBubble(t *testing.T, queue string, maxReceiveCount int, test func(*fixture)) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fixture{T: t, Broker: testenv.Value(testbroker.Start()), queue: queue, dead: "dead-" + queue}
@@ -91,7 +93,7 @@ func (f *fixture) calls() []attempt {
 	return f.attempts
 }
 
-// send sends each body. On a FIFO queue, its first letter is its group.
+// send sends each body as a message. On a FIFO queue, the body's first letter is the group ID.
 func (f *fixture) send(bodies ...string) (lastID string) {
 	for _, body := range bodies {
 		in := &sqs.SendMessageInput{QueueUrl: &f.queue, MessageBody: &body}
@@ -109,7 +111,7 @@ func (f *fixture) sendMany(n int) {
 	}
 }
 
-// receive is another consumer.
+// receive receives up to ten messages directly, as another consumer would.
 func (f *fixture) receive(queue string) []types.Message {
 	return testenv.Value(f.SQS.ReceiveMessage(f.Context(), &sqs.ReceiveMessageInput{
 		QueueUrl: &queue, MaxNumberOfMessages: 10, VisibilityTimeout: 600,
@@ -168,7 +170,7 @@ func failRequests[Input any](f *fixture, err error) {
 	}
 }
 
-// withoutExtensions makes the broker treat a prefixed handle as AWS does: as one that it never issued.
+// withoutExtensions makes the broker reject Holdfast's prefixed receipt handles as unknown, as AWS does.
 func (f *fixture) withoutExtensions() {
 	f.intercept = func(_ context.Context, input any, send func() error) error {
 		if in, ok := input.(*sqs.ChangeMessageVisibilityInput); ok && strings.Contains(*in.ReceiptHandle, ":") {
@@ -188,7 +190,7 @@ func (f *fixture) worker(options work.Options, handler work.Handler) *work.Worke
 	}, options)
 }
 
-// start runs a worker. The function that it returns shuts the worker down.
+// start runs a worker in the background. Calling stop shuts it down and returns the result of Run.
 func (f *fixture) start(options work.Options, handler work.Handler) (w *work.Worker, stop func() error) {
 	w = f.worker(options, handler)
 	ctx, cancel := context.WithCancel(f.Context())
@@ -213,7 +215,7 @@ func returns(err error) work.Handler {
 	return func(context.Context, *work.Message) error { return err }
 }
 
-// takes is a handler that needs some time, and honors its context.
+// takes returns a handler that runs for d, or until its context is canceled.
 func takes(d time.Duration) work.Handler {
 	return func(ctx context.Context, _ *work.Message) error {
 		ctxtime.Sleep(ctx, d)

@@ -92,7 +92,7 @@ func TestStalledWorkerDoesNotTouchAnotherConsumersMessage(t *testing.T) {
 			}
 			err := send()
 			if _, ok := input.(*sqs.ChangeMessageVisibilityBatchInput); ok {
-				time.Sleep(2 * time.Minute) // a success that the worker sees too late
+				time.Sleep(2 * time.Minute) // the call succeeded, but the worker gets the response too late
 			}
 			return err
 		}

@@ -98,7 +98,7 @@ func TestThrottleDeadLettersNothing(t *testing.T) {
 			return nil
 		})
 		expect(f, "counts", f.counts(), counts{})
-		expect(f, "stats", stats, work.Stats{Received: 120, Deferred: 100, Succeeded: 20}) // ten probes a minute
+		expect(f, "stats", stats, work.Stats{Received: 120, Deferred: 100, Succeeded: 20}) // ten messages are tried and deferred in each throttled minute
 	})
 }
 

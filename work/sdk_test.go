@@ -13,8 +13,8 @@ import (
 	"holdfast.internal/work"
 )
 
-// lateTransport looks for the end of a ReceiveMessage request only after the SDK has begun to read
-// the response, as net/http can if the server is fast. net/http drops the response if that fails.
+// lateTransport reads the EOF of a ReceiveMessage request body only after the SDK has begun to read the response, as
+// net/http can with a fast server. net/http drops the response if that late read fails.
 type lateTransport struct {
 	aws.HTTPClient
 	t *testing.T

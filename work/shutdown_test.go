@@ -44,7 +44,7 @@ func TestShutdownFinishesShortWorkAndReleasesTheRest(t *testing.T) {
 				expect(f, "unfinished", errors.Is(stop(), work.ErrUnfinished), true)
 				f.expectWithin("shutdown", time.Since(f.began)-time.Second, test.exit, test.exit+100*time.Millisecond)
 				f.expectReleased()
-				time.Sleep(time.Minute) // a late success changes nothing
+				time.Sleep(time.Minute) // a handler that succeeds after shutdown must change nothing
 				expect(f, "counts", f.counts(), counts{hidden: 1})
 			})
 		})
@@ -57,7 +57,7 @@ func TestShutdownReleasesWhatTheOpenPollBrings(t *testing.T) {
 		f.intercept = func(ctx context.Context, input any, send func() error) error {
 			err := send()
 			if _, ok := input.(*sqs.ReceiveMessageInput); ok {
-				time.Sleep(time.Second) // the response is on its way
+				time.Sleep(time.Second) // delay the response in transit
 			}
 			return errors.Join(err, ctx.Err())
 		}

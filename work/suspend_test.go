@@ -6,8 +6,8 @@ import (
 	"unsafe"
 )
 
-// beforeSuspend returns what time.Now was just before the machine slept for d. The monotonic clock
-// stands still during that, which package time has no way to express.
+// beforeSuspend returns what time.Now would have returned just before the machine was suspended for d. The monotonic
+// clock stops during a suspend. Package time cannot construct such a value, hence the use of unsafe.
 func beforeSuspend(t *testing.T, d time.Duration) time.Time {
 	then := time.Now().Add(-d)
 	(*[2]int64)(unsafe.Pointer(&then))[1] += int64(d)
