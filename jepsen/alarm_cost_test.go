@@ -23,9 +23,9 @@ import (
 // alarmCostFocus matches the stacks that record metrics and evaluate alarms.
 const alarmCostFocus = `internal/[a-z/]+/(metric[a-z]+|cloudwatch[a-z]*)\.`
 
-// BenchmarkAlarmCost reports which share of a node's CPU profile under send load goes to the metric
-// history and to alarms. Every queue holds a message, so that none is skipped as idle. The profile
-// spans whole minutes, because the work is done once a minute.
+// BenchmarkAlarmCost reports the share of a node's CPU time, under send load, that goes to the metric history and
+// alarms. Every queue holds a message, so that no queue is skipped as idle. The profile spans whole minutes, because
+// the work is done once a minute.
 func BenchmarkAlarmCost(b *testing.B) {
 	const queues, alarms, profiled = 10_000, 1000, 2 * time.Minute
 	node := newNode(b, b.TempDir())
@@ -55,7 +55,7 @@ func BenchmarkAlarmCost(b *testing.B) {
 	}
 }
 
-// costedAlarm returns an alarm on a gauge or on metric math. The first is on Findings, which examines all queues.
+// costedAlarm returns alarm i, on a gauge or on metric math. Alarm 0 is on Findings, which scans all queues.
 func costedAlarm(i int) object {
 	alarm := object{
 		"AlarmName": fmt.Sprint("a", i), "EvaluationPeriods": 5, "DatapointsToAlarm": 1,

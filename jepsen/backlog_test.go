@@ -12,19 +12,19 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// A short backlog, in the way of `make bench-backlog`: what is measured is
-// shown, and every message of it is on disk after the restart.
+// TestBacklog runs a small version of `make bench-backlog`. It checks that the measurements are reported and that every
+// message is on disk after the restart.
 func TestBacklog(t *testing.T) {
 	testenv.RequireAll(t)
 	skipWithoutProc(t)
-	t.Chdir(t.TempDir()) // for the data of the nodes
+	t.Chdir(t.TempDir()) // the nodes store their data in the working directory
 	var out bytes.Buffer
 	o := bench.Options{
-		// So short that the turns leave something to be deleted, at 200,000 messages a second too.
+		// Duration is short enough that some messages remain to be deleted, even at 200,000 messages per second.
 		Binary: binary, Connections: 8, Duration: 30 * time.Millisecond, Body: 1024,
 		JSON: "report.json", Flags: []string{"--test-mode", "--test-snapshot-entries", "20"},
 	}
-	if !testenv.Long() { // the last message is a minute old when it expires
+	if !testenv.Long() { // skip the expiry scenario, which must wait a minute for the last message
 		o.Backlogs = []string{"all", "half"}
 	}
 	report, err := bench.Backlog(t.Context(), o, 40_000, &out)
@@ -47,14 +47,14 @@ func TestBacklog(t *testing.T) {
 	}
 }
 
-// A tenth of what `make bench-backlog` does, and of its forms the one with the
-// largest state: each message received, every second one deleted by its handle.
-// The rates are not judged here, since other tests may have the machine.
+// TestBacklogOfAMillion runs `make bench-backlog` at a tenth of its size, in the scenario with the largest state: every
+// message is received, and every second one is deleted by its receipt handle. Throughput is not checked, because other
+// tests may be sharing the machine.
 func TestBacklogOfAMillion(t *testing.T) {
 	testenv.RequireLong(t)
 	skipWithoutProc(t)
 	skipUnderRace(t)
-	t.Chdir(t.TempDir()) // for the data of the node
+	t.Chdir(t.TempDir()) // the node stores its data in the working directory
 	var out bytes.Buffer
 	report, err := bench.Backlog(t.Context(), bench.Options{
 		Binary: binary, Connections: 64, Duration: time.Second, Body: 1024, Backlogs: []string{"half"},
@@ -64,18 +64,18 @@ func TestBacklogOfAMillion(t *testing.T) {
 	}
 	t.Log(out.String())
 	run := report.Runs[0]
-	const most = 700 << 20 // bytes; 10 million have 1 GiB
+	const most = 700 << 20 // memory limit in bytes; the limit for 10 million messages is 1 GiB
 	if run.FillMemory > most || run.DrainMemory > most || run.Emptied.Bytes < 500<<20 {
 		t.Errorf("got %+v", run)
 	}
 }
 
-// With a memory limit below what bodies may wait for the next snapshot, a backlog
-// goes to disk all the same: its producers are not held back for good.
+// Even if the memory limit is below the amount of bodies that may wait for the next snapshot, a backlog must move to
+// disk, so that producers are not throttled forever.
 func TestBacklogBeyondASmallMemory(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
-	const messages = 80 // of a MiB
+	const messages = 80 // 1 MiB each
 	node := startNode(t, "--memory", "64MiB")
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "30")

@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// What the names of resources are put behind, in the default account and region.
+// URL and ARN prefixes for resources in the default account and region.
 const (
 	queueURL = "http://holdfast.test/000000000000/"
 	queueARN = "arn:aws:sqs:us-east-1:000000000000:"
@@ -24,26 +24,26 @@ const (
 	roleARN     = "arn:aws:iam::000000000000:role/any"
 )
 
-// request is a call of the API as it is sent.
+// request is a raw API request.
 type request struct {
-	Target string `json:"target,omitempty"` // X-Amz-Target; none in the Query protocol
+	Target string `json:"target,omitempty"` // X-Amz-Target header; empty in the Query protocol
 	Route  string `json:"route,omitempty"`  // method and path of a REST request
 	Body   string `json:"body"`
-	// Invocation and Attempt are the headers by which an SDK marks its retries.
+	// Invocation and Attempt are sent as the headers with which an SDK identifies retries.
 	Invocation string `json:"invocation,omitempty"`
 	Attempt    int    `json:"attempt,omitempty"`
 }
 
-// response is what a request is told.
+// response is the HTTP status and body of an API response.
 type response struct {
 	Status int    `json:"status"`
 	Body   string `json:"body"`
 }
 
-// object is one of JSON.
+// object is a JSON object.
 type object = map[string]any
 
-// sqsRequest is an action of SQS, in JSON.
+// sqsRequest builds an SQS request in the JSON protocol.
 func sqsRequest(action string, input object) request {
 	return request{Target: "AmazonSQS." + action, Body: jsonText(input)}
 }
@@ -56,7 +56,7 @@ func cloudWatchRequest(action string, input object) request {
 	return request{Target: "GraniteServiceVersion20100801." + action, Body: jsonText(input)}
 }
 
-// restRequest is an action of Lambda or Scheduler. Without an input it has no body.
+// restRequest builds a Lambda or Scheduler request. If input is nil, the request has no body.
 func restRequest(route string, input object) request {
 	if input == nil {
 		return request{Route: route}
@@ -72,7 +72,7 @@ func jsonText(input object) string {
 	return string(text)
 }
 
-// queueRequest is an action of SQS about a queue; names and values take turns.
+// queueRequest builds an SQS request for a queue. The parameters are alternating names and values.
 func queueRequest(action, queue string, parameters ...any) request {
 	input := object{"QueueUrl": queueURL + queue}
 	for i := 0; i < len(parameters); i += 2 {
@@ -81,7 +81,7 @@ func queueRequest(action, queue string, parameters ...any) request {
 	return sqsRequest(action, input)
 }
 
-// snsRequest is an action of SNS; names and values take turns.
+// snsRequest builds an SNS request. The parameters are alternating names and values.
 func snsRequest(action string, parameters ...string) request {
 	values := url.Values{"Action": {action}, "Version": {"2010-03-31"}}
 	for i := 0; i < len(parameters); i += 2 {
@@ -90,13 +90,13 @@ func snsRequest(action string, parameters ...string) request {
 	return request{Body: values.Encode()}
 }
 
-// caller is a broker that is asked for single actions.
+// caller sends raw API requests to a broker endpoint.
 type caller struct {
 	endpoint string
 	client   *http.Client
 }
 
-// callersOf returns a caller of each node, for as long as its process runs.
+// callersOf returns a caller for each node. A caller is valid only until the node's process exits.
 func callersOf(nodes ...*fault.Node) []caller {
 	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}, Timeout: time.Minute}
 	var callers []caller
@@ -106,18 +106,18 @@ func callersOf(nodes ...*fault.Node) []caller {
 	return callers
 }
 
-// query calls an action of SNS.
+// query calls an SNS action with the Query protocol.
 func query(b caller, values url.Values) ([]byte, error) {
 	values.Set("Version", "2010-03-31")
 	return b.call(request{Body: values.Encode()})
 }
 
-// sqsCall calls an action of SQS.
+// sqsCall calls an SQS action.
 func sqsCall(b caller, action string, input object) ([]byte, error) {
 	return b.call(sqsRequest(action, input))
 }
 
-// call makes a request that is to succeed.
+// call sends a request and returns the response body. Any status other than 2xx is an error.
 func (b caller) call(r request) ([]byte, error) {
 	a, err := b.do(r)
 	if err == nil && a.Status/100 != 2 {
@@ -126,8 +126,7 @@ func (b caller) call(r request) ([]byte, error) {
 	return []byte(a.Body), err
 }
 
-// refused makes a request that is to be refused as the client's mistake, in an answer
-// that has these words.
+// refused sends a request, and returns an error unless the response is a 4xx whose body contains words.
 func (b caller) refused(r request, words string) error {
 	a, err := b.do(r)
 	if err == nil && (a.Status/100 != 4 || !strings.Contains(a.Body, words)) {
@@ -136,7 +135,7 @@ func (b caller) refused(r request, words string) error {
 	return err
 }
 
-// do makes a request. It is an error only if there is no answer.
+// do sends a request. It returns an error only if no response arrives.
 func (b caller) do(r request) (response, error) {
 	method, path, _ := strings.Cut(cmp.Or(r.Route, http.MethodPost), " ")
 	post, err := http.NewRequest(method, b.endpoint+path, strings.NewReader(r.Body))
@@ -166,7 +165,7 @@ func (b caller) do(r request) (response, error) {
 	return response{resp.StatusCode, string(body)}, err
 }
 
-// between returns what stands in an answer from the first open to the next end.
+// between returns the text in body between the first occurrence of open and the next occurrence of end.
 func between(body []byte, open, end string) string {
 	_, rest, _ := strings.Cut(string(body), open)
 	found, _, _ := strings.Cut(rest, end)

@@ -31,7 +31,8 @@ func runSnapshot(t *testing.T, args ...string) string {
 	return string(output)
 }
 
-// Each member saves what another has just acknowledged, and what is damaged on its own disk.
+// A backup from any member includes the writes that another member has just acknowledged. If a message body is damaged
+// on the member's own disk, the backup uses a copy fetched from a peer.
 func TestClusterBackupThroughEveryMember(t *testing.T) {
 	requireAll(t)
 	c := startTrio(t)
@@ -55,8 +56,8 @@ func TestClusterBackupThroughEveryMember(t *testing.T) {
 	awaitSaid(t, n, "fetched a copy of a damaged message body from another member")
 }
 
-// The leader saves a backlog to its own disk under load, by turns with as long a time without.
-// The last backup is restored beside the cluster.
+// Under load, the leader backs up a backlog to its own disk, alternating with equally long periods without a backup.
+// The last backup is then restored to a separate node.
 func TestClusterBackupUnderLoad(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -114,7 +115,7 @@ func TestClusterBackupUnderLoad(t *testing.T) {
 	}
 }
 
-// fsyncP99 is that of a node's log during a call, interpolated as Prometheus does.
+// fsyncP99 returns the p99 latency of the node's log fsyncs while during runs, interpolated as in Prometheus.
 func fsyncP99(t *testing.T, n *fault.Node, during func()) time.Duration {
 	t.Helper()
 	_, before := fsyncBuckets(t, n)
@@ -135,7 +136,7 @@ func fsyncP99(t *testing.T, n *fault.Node, during func()) time.Duration {
 	return time.Duration(seconds * float64(time.Second))
 }
 
-// fsyncBuckets are upper bounds and cumulative counts, beginning with 0 of 0.
+// fsyncBuckets returns the upper bounds and cumulative counts of the fsync histogram, starting with (0, 0).
 func fsyncBuckets(t *testing.T, n *fault.Node) (bounds, counts []float64) {
 	t.Helper()
 	response, err := http.Get(n.Admin() + "/metrics")

@@ -13,11 +13,11 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// clockSlack is how wrong a time may be, next to the hour of a wrong clock.
+// clockSlack returns the tolerated time error, which is small compared with the injected skew of one hour.
 func clockSlack() time.Duration { return tolerance(time.Second, 10*time.Second) }
 
-// expectRightTime checks what nodes say about time: in their status, and in the
-// Date header, by which clients correct their own clocks.
+// expectRightTime checks the time that each node reports in its status and in the Date header, which clients use to
+// correct their own clocks.
 func (c *trio) expectRightTime(nodes ...*fault.Node) {
 	c.t.Helper()
 	client := &http.Client{Transport: c.Transport()}
@@ -35,11 +35,11 @@ func (c *trio) expectRightTime(nodes ...*fault.Node) {
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		c.expectNow(s.Node+": the Date header", date, before, time.Second+clockSlack()) // it has whole seconds
+		c.expectNow(s.Node+": the Date header", date, before, time.Second+clockSlack()) // the header has a resolution of one second
 	}
 }
 
-// expectNow checks that got is a moment between before and now, but for slack.
+// expectNow checks that got lies between before and now, give or take slack.
 func (c *trio) expectNow(what string, got, before time.Time, slack time.Duration) {
 	c.t.Helper()
 	if early, late := time.Until(got), before.Sub(got); early > slack || late > slack {
@@ -47,9 +47,8 @@ func (c *trio) expectNow(what string, got, before time.Time, slack time.Duration
 	}
 }
 
-// The wall clock of one node is wrong by an hour, the leader's or another's, and
-// then the leader dies: no lease and no delay is early, or late by more than a
-// second beyond the time without a leader.
+// One node's wall clock, the leader's or a follower's, is off by an hour, and then the leader is killed. No visibility
+// timeout or delay may expire early, or more than a second later than the leaderless period explains.
 func TestClusterWithOneWrongClock(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -78,7 +77,7 @@ func TestClusterWithOneWrongClock(t *testing.T) {
 	}
 }
 
-// skewAndKill sets the clock of a node off, kills the leader and restarts it.
+// skewAndKill skews the clock of the leader (if leads) or a follower, then kills and restarts the leader.
 func (c *trio) skewAndKill(probed workload.Queue, by time.Duration, leads bool) {
 	c.t.Helper()
 	leader := c.leader()
@@ -92,7 +91,7 @@ func (c *trio) skewAndKill(probed workload.Queue, by time.Duration, leads bool) 
 		c.t.Fatal(err)
 	}
 	c.recorder.Fault(fmt.Sprint("skew clock by ", by))
-	time.Sleep(1500 * time.Millisecond) // of load
+	time.Sleep(1500 * time.Millisecond) // let the load run
 	s := c.status(wrong)
 	if off := time.Duration(s.Time.WallOffset)*time.Millisecond - by; off.Abs() > clockSlack() {
 		c.t.Fatalf("the node's clock is off by %d ms, want %v: nothing was tested", s.Time.WallOffset, by)

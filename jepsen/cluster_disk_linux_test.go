@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// startTrioOnDisks runs three nodes on a disk of its own each.
+// startTrioOnDisks starts three nodes, each on its own disk.
 func startTrioOnDisks(t *testing.T, flags ...string) (*trio, []*fault.Disk) {
 	t.Helper()
 	return startTrioOnDisksOf(t, 128<<20, flags...)
@@ -31,12 +31,11 @@ func startTrioOnDisksOf(t *testing.T, size int64, flags ...string) (*trio, []*fa
 		disks = append(disks, disk)
 		data = append(data, filepath.Join(disk.Path(), "data"))
 	}
-	flags = append(flags, "--disk-reserve", strconv.FormatInt(max(32<<20, size/12), 10)) // as large as what comes in a second
+	flags = append(flags, "--disk-reserve", strconv.FormatInt(max(32<<20, size/12), 10)) // the reserve must cover one second of writes
 	return startTrioWith(t, fault.ClusterOptions{Data: data, Flags: flags}), disks
 }
 
-// expectReplaced checks that another node served before clients gave up on the leader whose
-// disk failed.
+// expectReplaced checks that, after the leader's disk failed, another node took over before clients timed out.
 func expectReplaced(t *testing.T, what string, took time.Duration) {
 	t.Helper()
 	t.Logf("disk of the leader %s: first success after %v", what, took)
@@ -45,16 +44,16 @@ func expectReplaced(t *testing.T, what string, took time.Duration) {
 	}
 }
 
-// The disk of the leader hangs, and later fails: another node leads. The old leader
-// has closed all connections by then, although the kernel does not let it end.
+// The leader's disk hangs, and later fails; another node must take over. By then the old leader must have closed all
+// connections, even though the kernel does not let its process exit.
 func TestClusterDiskOfTheLeaderFails(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
-	// Sends wait for as long as it takes to notice a stall, and to elect.
+	// The request timeout is long enough for sends to outlast stall detection and an election.
 	c, disks := startTrioOnDisks(t, "--request-timeout", "14s")
 	probed := createQueue(t, c.client(c.leader()), "probed", "30")
 	load := c.drive(timeout)
-	time.Sleep(time.Second) // of load
+	time.Sleep(time.Second) // let the load run
 
 	leader := c.leader()
 	disk := disks[slices.Index(c.Nodes(), leader)]
@@ -87,12 +86,11 @@ func TestClusterDiskOfTheLeaderFails(t *testing.T) {
 	}
 	c.restart(leader)
 	load.judge(10 * time.Second)
-	// A receive waits five seconds for a leader, about as long as a stall takes to
-	// be noticed.
+	// Receives may fail: they wait only five seconds for a leader, about as long as stall detection takes.
 	expectNoErrors(t, slices.DeleteFunc(c.recorder.Operations(), func(o history.Operation) bool { return o.Kind == history.Receive }))
 }
 
-// The power of all nodes fails at once, under load.
+// All nodes lose power at once, under load.
 func TestClusterPowerFails(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -103,8 +101,8 @@ func TestClusterPowerFails(t *testing.T) {
 	c, disks := startTrioOnDisks(t, "--test-mode", "--test-snapshot-entries", "500")
 	load := c.drive(timeout)
 	for range failures {
-		time.Sleep(2 * time.Second)   // of load
-		for _, n := range c.Nodes() { // all at once, and no sync under way (Disk.Break)
+		time.Sleep(2 * time.Second)   // let the load run
+		for _, n := range c.Nodes() { // pause all nodes first, so that no fsync is in progress (see Disk.Break)
 			if err := n.Pause(); err != nil {
 				t.Fatal(err)
 			}
@@ -128,7 +126,7 @@ func TestClusterPowerFails(t *testing.T) {
 	load.judge(15 * time.Second)
 }
 
-// Another program fills the disk of the leader: clients notice nothing.
+// Another application fills the leader's disk. Leadership must move without any errors for clients.
 func TestClusterLeadershipLeavesALowDisk(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)

@@ -73,7 +73,7 @@ func TestClusterIsEncryptedAndRotatesItsMasterKey(t *testing.T) {
 	}
 	exported := runOK(t, append([]string{"export", n1.DataDir()}, keyFlags...)...)
 	for body := range bodies {
-		expectText(t, exported, body[strings.LastIndex(body, "."):]) // its checksum, which JSON does not escape
+		expectText(t, exported, body[strings.LastIndex(body, "."):]) // look for the body's checksum, which JSON does not escape
 	}
 	runSnapshot(t, append([]string{"restore", backup, "--data", restored}, keyFlags...)...)
 	runOK(t, append([]string{"recover", n1.DataDir()}, keyFlags...)...)

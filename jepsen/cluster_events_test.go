@@ -84,7 +84,7 @@ func TestClusterKillWhileSchedulesFire(t *testing.T) {
 	// If the response to PutEvents is lost, the SDK's retry puts the same events again, with new IDs.
 	others = expectEachOnce(t, queues, "events", eventIDs, func(m sqstypes.Message) string {
 		var event struct{ ID string }
-		_ = json.Unmarshal([]byte(*m.Body), &event) // an empty ID is not expected
+		_ = json.Unmarshal([]byte(*m.Body), &event) // on error the ID is empty, which counts as unexpected
 		return event.ID
 	})
 	t.Logf("%d events were acknowledged, and %d more arrived", len(eventIDs), len(others))
@@ -105,7 +105,7 @@ func routeEvents(t *testing.T, client *eventbridge.Client, queue string) {
 	testenv.Must(t, err)
 }
 
-// putEvents keeps putting events. stop returns their IDs.
+// putEvents puts events continuously in the background. stop ends that and returns the event IDs.
 func putEvents(t *testing.T, client *eventbridge.Client) (stop func() []string) {
 	var (
 		mu      sync.Mutex
@@ -137,7 +137,7 @@ func putEvents(t *testing.T, client *eventbridge.Client) (stop func() []string) 
 	}
 }
 
-// dueTime delays every sixth schedule by a second, which leaves it to the next leader however fast the others fire.
+// dueTime delays every sixth schedule by a second, so that the next leader always has some left to fire.
 func dueTime(first time.Time, i int) time.Time {
 	if i%6 == 5 {
 		return first.Add(time.Second)
@@ -157,7 +157,7 @@ func scheduleTogether(t *testing.T, client *scheduler.Client, queue string, n in
 		})
 		return err
 	}
-	// A sample shows how long the requests take.
+	// Create a sample of the schedules first, to estimate how long creating all of them takes.
 	const sampleShare = 40
 	start := time.Now()
 	inParallel(t, n/sampleShare, func(i int) error {
@@ -184,8 +184,8 @@ func queueLength(t *testing.T, client *sqs.Client, queue string) int {
 	return n
 }
 
-// expectEachOnce receives from a queue until it is empty and has had a message with each wanted key. No two
-// messages may have the same key, but a message returns if a response is lost. It returns the other keys.
+// expectEachOnce receives until the queue is empty and every key in want has been seen. Distinct messages must have
+// distinct keys, but a message may be redelivered after a lost response. It returns the keys not in want.
 func expectEachOnce(t *testing.T, client *sqs.Client, queue string, want []string, key func(sqstypes.Message) string) (others []string) {
 	t.Helper()
 	var mu sync.Mutex

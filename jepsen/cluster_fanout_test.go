@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// The leader is killed again and again while a topic has publishes, and more
-// subscriptions than one entry may serve: each queue gets each publish once.
+// The leader is killed repeatedly during publishes to a topic with more subscriptions than one log entry can serve.
+// Each queue must receive each message exactly once.
 func TestClusterKillDuringPublish(t *testing.T) {
 	requireAll(t)
 	queues, kills := 1200, 2
@@ -24,7 +24,7 @@ func TestClusterKillDuringPublish(t *testing.T) {
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "500")
 	b := caller{"http://cluster", &http.Client{Transport: c.balanced(), Timeout: 30 * time.Second}}
 	topic := makeFanOut(t, b, queues)
-	// Without a quota for each kill, a slow restart would add messages that slow the next one further.
+	// Limit the publishes per kill. Otherwise a slow restart would add messages that slow the next restart further.
 	quota := make(chan struct{}, 40)
 	responded, stop := publishAlways(t, b, topic, func(ctx context.Context) {
 		time.Sleep(200 * time.Millisecond)
@@ -39,7 +39,7 @@ func TestClusterKillDuringPublish(t *testing.T) {
 		}
 		time.Sleep(700 * time.Millisecond)
 	}
-	for i := 0; i < kills || i < 4*kills && count(responded) < fanOutLeast; i++ { // less happens on a slow machine
+	for i := 0; i < kills || i < 4*kills && count(responded) < fanOutLeast; i++ { // a slow machine may need extra kills to reach fanOutLeast
 		publish()
 		leader := c.leader()
 		c.kill(leader)
@@ -47,14 +47,13 @@ func TestClusterKillDuringPublish(t *testing.T) {
 	}
 	publish()
 	stop()
-	c.kill(c.leader()) // the rest is for another leader
+	c.kill(c.leader()) // a new leader must finish the remaining fan-out
 	b.client.Timeout = time.Minute
 	c.awaitFanOut()
 	checkFanOut(t, b, queues, fanOutLeast, responded)
 }
 
-// A topic has 20,000 subscriptions, and the leader dies while a publish is on its
-// way to them: each queue gets it once.
+// The leader is killed while it fans out a message to 20,000 subscriptions. Each queue must receive it exactly once.
 func TestClusterManySubscribers(t *testing.T) {
 	testenv.RequireLong(t)
 	const queues = 20_000
@@ -71,7 +70,7 @@ func TestClusterManySubscribers(t *testing.T) {
 	checkFanOut(t, b, queues, 5, responded)
 }
 
-// awaitFanOut returns when no publish is on its way any more.
+// awaitFanOut waits until every published message has been fanned out.
 func (c *trio) awaitFanOut() {
 	c.t.Helper()
 	awaitTrue(c.t, "the end of all publishes", func() bool {

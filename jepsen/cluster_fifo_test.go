@@ -8,10 +8,10 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// death is a way in which nodes of a cluster end at once.
+// death selects the nodes of a cluster that are stopped together, and how.
 type death struct {
 	nodes  func(leader, a, b *fault.Node) []*fault.Node
-	gently bool // by SIGTERM: a leader hands over
+	gently bool // stop with SIGTERM, so that a leader transfers leadership
 }
 
 var deaths = []death{
@@ -23,9 +23,8 @@ var deaths = []death{
 	{nodes: func(leader, a, b *fault.Node) []*fault.Node { return []*fault.Node{leader, a, b} }},
 }
 
-// die returns a strike: nodes die in one of all ways, each in its turn, and are
-// started again some moments later. It returns when all are ready, but does not wait
-// until all have caught up.
+// die returns a fault function. Each call stops nodes as in the next entry of deaths, in shuffled order, and restarts
+// them shortly afterwards. It waits until all nodes are ready, but not until they have caught up.
 func (s *clusterStorm) die() func() {
 	var turns []int
 	return func() {
@@ -46,14 +45,13 @@ func (s *clusterStorm) die() func() {
 				s.c.kill(n)
 			}
 		}
-		time.Sleep(time.Duration(s.random.Int64N(int64(300 * time.Millisecond)))) // of death
+		time.Sleep(time.Duration(s.random.Int64N(int64(300 * time.Millisecond)))) // downtime
 		s.c.start()
 	}
 }
 
-// Nodes of a cluster die under load, one, two or all of them, or the leader hands
-// over. Clients go from node to node with each call: what is received on one is
-// extended and deleted on others. Every promise of FIFO queues is kept.
+// Under load, one, two or all nodes are killed, or the leader transfers leadership. Clients switch nodes on every call,
+// so a message received on one node is extended and deleted on others. All FIFO guarantees must hold.
 func TestClusterKillFIFO(t *testing.T) {
 	requireAll(t)
 	plan := killPlan{kills: len(deaths), low: 300 * time.Millisecond, high: 1200 * time.Millisecond, minSent: 300, snapshot: "300"}

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// createFIFO creates a FIFO queue with the given visibility timeout in seconds and
-// deduplication scope: queue, or messageGroup as for high throughput.
+// createFIFO creates a FIFO queue with the given visibility timeout in seconds and deduplication scope: "queue", or
+// "messageGroup" for high-throughput mode.
 func createFIFO(t testing.TB, c *workload.Client, name, visibility, scope string) workload.Queue {
 	t.Helper()
 	limit := "perQueue"
@@ -31,8 +31,8 @@ func createFIFO(t testing.TB, c *workload.Client, name, visibility, scope string
 	return q
 }
 
-// A handle is received on one node and extended on the second; the leader dies;
-// then it deletes its message on the third.
+// A message is received on one node, and its visibility timeout is extended on a second. After the leader is killed,
+// the receipt handle must still delete the message on the third.
 func TestClusterHandlesSurviveLeaders(t *testing.T) {
 	requireAll(t)
 	deaths, handles := 2, 30
@@ -70,7 +70,7 @@ func TestClusterHandlesSurviveLeaders(t *testing.T) {
 	}
 }
 
-// receiveHandles sends messages and receives them, on one node.
+// receiveHandles sends and receives count messages through one node, and returns their receipt handles.
 func receiveHandles(t *testing.T, c *workload.Client, q workload.Queue, round, count int) (handles []string) {
 	t.Helper()
 	for i := range count {
@@ -94,15 +94,15 @@ func receiveHandles(t *testing.T, c *workload.Client, q workload.Queue, round, c
 	return handles
 }
 
-// Polls that are parked on living nodes when the leader dies each get a message
-// that is sent afterwards, or an empty answer in time.
+// Each long poll that is waiting on a surviving node when the leader is killed must get either a message sent
+// afterwards or a timely empty response.
 func TestClusterParkedPollsOutliveTheLeader(t *testing.T) {
 	requireAll(t)
 	polls := 300
 	if testenv.Long() {
 		polls = 1000
 	}
-	const wait = 20 * time.Second // all are to be parked and all messages sent in it
+	const wait = 20 * time.Second // long enough to start all polls and send all messages
 	c := startTrio(t)
 	leader := c.leader()
 	others := c.Others(leader)

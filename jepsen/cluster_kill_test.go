@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// The leader is killed under load again and again, each time after all nodes have
-// caught up. Clients of the other nodes notice latency, nothing else.
+// The leader is killed repeatedly under load, each time after all nodes have caught up. Clients of the other nodes may
+// see higher latency, but no errors.
 func TestClusterKillLeader(t *testing.T) {
 	shareMachine(t)
 	kills := 4
@@ -28,7 +28,7 @@ func TestClusterKillLeader(t *testing.T) {
 	enough := func(c checker.Coverage) bool {
 		return c.Sent >= 20*kills && c.AcrossFaults >= kills && c.LeasesAcross >= kills/2
 	}
-	for i := 0; i < kills || i < 4*kills && !enough(load.coverage()); i++ { // less happens on a slow machine
+	for i := 0; i < kills || i < 4*kills && !enough(load.coverage()); i++ { // a slow machine may need extra kills for enough coverage
 		if outage := c.failOver(probed); outage > timeout {
 			t.Errorf("no send succeeded for %v after a kill, longer than clients wait", outage)
 		}
@@ -56,7 +56,7 @@ func BenchmarkFailover(b *testing.B) {
 	b.ReportMetric(float64(outages[len(outages)-1].Milliseconds()), "max-ms")
 }
 
-// failOver kills and restarts the leader, and returns for how long sends to probed failed to complete.
+// failOver kills and restarts the leader, and returns how long sends to the queue probed were unavailable.
 func (c *trio) failOver(probed workload.Queue) time.Duration {
 	c.t.Helper()
 	leader := c.leader()
@@ -77,26 +77,25 @@ func TestClusterKillAll(t *testing.T) {
 	w := c.newWindows()
 	load := c.drive(timeout)
 	for range kills {
-		time.Sleep(2 * time.Second) // of load
+		time.Sleep(2 * time.Second) // let the load run
 		w.expectOpen()
 		c.restartAll()
 		w.expectOpen()
 	}
-	load.judge(tolerance(10*time.Second, 15*time.Second)) // nobody was there
+	load.judge(tolerance(10*time.Second, 15*time.Second)) // messages may be late because all nodes were down
 	w.expectClosed()
 }
 
-// windows are a lease, a delay and a deduplication window that began before a
-// fault and end after it.
+// windows holds a visibility timeout, a delay and a deduplication window that start before a fault and end after it.
 type windows struct {
 	c       *trio
-	ordered workload.Queue // holds a message that is leased, and knows its id
-	delayed workload.Queue // holds a message that is delayed
+	ordered workload.Queue // holds an in-flight message and its deduplication ID
+	delayed workload.Queue // holds a delayed message
 	first   history.Operation
-	ends    time.Time // of the lease and the delay, at the earliest
+	ends    time.Time // earliest end of the visibility timeout and the delay
 }
 
-// onceOnly is sent twice, and stored once.
+// onceOnly is sent repeatedly, and deduplication must store it only once.
 var onceOnly = workload.FIFOMessage{Body: "once", Group: "group", DedupID: "id"}
 
 func (c *trio) newWindows() *windows {
@@ -125,7 +124,7 @@ func (w *windows) expectOpen() {
 			t.Fatalf("n%d does not know the deduplication id any more", i+1)
 		}
 		for _, q := range []workload.Queue{w.ordered, w.delayed} {
-			var got struct{ Messages []any } // the SDK cannot ask for a timeout of 0
+			var got struct{ Messages []any } // use a raw call, because the SDK cannot send a VisibilityTimeout of 0
 			if err := client.Call(t.Context(), "ReceiveMessage", map[string]any{"QueueUrl": q.URL, "VisibilityTimeout": 0}, &got); err != nil {
 				t.Fatal(err)
 			}
@@ -136,8 +135,7 @@ func (w *windows) expectOpen() {
 	}
 }
 
-// expectClosed waits until the lease and the delay have ended, which must not be
-// late.
+// expectClosed waits for the visibility timeout and the delay to end, and checks that both messages appear on time.
 func (w *windows) expectClosed() {
 	t := w.c.t
 	t.Helper()

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// clusterStorm is a storm over a cluster.
+// clusterStorm is a storm (load with fault injection) against a three-node cluster.
 type clusterStorm struct {
 	*storm
 	c *trio
@@ -31,8 +31,7 @@ func (c *trio) newStorm() *clusterStorm {
 	return s
 }
 
-// clients are those of all nodes: they go to the ready ones in turn, repeat nothing,
-// and wait for an answer as long as timeout.
+// clients returns clients that send requests round-robin to the ready nodes, never retry, and wait up to timeout.
 func (s *clusterStorm) clients(timeout time.Duration) workload.Standard {
 	s.t.Helper()
 	clients := s.storm.clients("http://cluster", s.c.balanced())
@@ -40,7 +39,7 @@ func (s *clusterStorm) clients(timeout time.Duration) workload.Standard {
 	return clients
 }
 
-// drive starts the load of TestKill on a cluster.
+// drive starts the same workload as TestKill against the cluster.
 func (c *trio) drive(timeout time.Duration) *clusterStorm {
 	c.t.Helper()
 	s := c.newStorm()
@@ -48,9 +47,8 @@ func (c *trio) drive(timeout time.Duration) *clusterStorm {
 	return s
 }
 
-// judge ends the load, restarts every node, so that what was under way is decided,
-// empties the queues and holds the history against the promises. Messages may be
-// late by slack.
+// judge stops the load, restarts every node to settle requests in progress, drains the queues, and checks the history
+// against the delivery guarantees. Messages may be up to slack late.
 func (s *clusterStorm) judge(slack time.Duration) checker.Coverage {
 	s.t.Helper()
 	s.stop()
@@ -61,14 +59,13 @@ func (s *clusterStorm) judge(slack time.Duration) checker.Coverage {
 	return coverage
 }
 
-// legalRefusals are what the state answers to clients that come late.
+// legalRefusals are the error codes that a client may legitimately get for using a receipt handle too late.
 var legalRefusals = []string{"InvalidParameterValueException", "MessageNotInflight"}
 
-// timeout is how long clients wait that are to see no error.
+// timeout is the request timeout of clients that must not see any error.
 const timeout = 15 * time.Second
 
-// expectNoErrors fails the test if a client got an answer with an error: a node
-// that lives has no reason for one.
+// expectNoErrors fails the test on any error response other than legalRefusals. A running node should return none.
 func expectNoErrors(t testing.TB, operations []history.Operation) {
 	t.Helper()
 	counts := map[string]int{}
@@ -82,8 +79,7 @@ func expectNoErrors(t testing.TB, operations []history.Operation) {
 	}
 }
 
-// expectSameState waits until all nodes have digests of one index, which must be
-// equal.
+// expectSameState waits until all nodes have a state digest for the same log index, and checks that they are equal.
 func (c *trio) expectSameState() {
 	c.t.Helper()
 	sums := map[uint64]map[string]string{}
@@ -111,12 +107,11 @@ func (c *trio) expectSameState() {
 	}
 }
 
-// outage does something to the cluster while a client of each of the nodes sends
-// one message after the other, and returns how long it took from then until a
-// send that began when it was done was acknowledged. None of them may see an error.
+// outage calls do while one client per node sends messages continuously. It returns the time from the start of do until
+// the first acknowledgment of a send that began after do returned. No client may see an error.
 func (c *trio) outage(q workload.Queue, nodes []*fault.Node, do func()) time.Duration {
 	c.t.Helper()
-	recorder := history.NewRecorder(io.Discard) // of their own: what they send is not received
+	recorder := history.NewRecorder(io.Discard) // a separate history, because these messages are never received
 	var mu sync.Mutex
 	var sent []history.Operation
 	from := history.Never
@@ -136,11 +131,11 @@ func (c *trio) outage(q workload.Queue, nodes []*fault.Node, do func()) time.Dur
 					cancel()
 				}
 				mu.Unlock()
-				time.Sleep(5 * time.Millisecond) // leaves the machine room
+				time.Sleep(5 * time.Millisecond) // avoid saturating the machine
 			}
 		})
 	}
-	time.Sleep(100 * time.Millisecond) // of peace
+	time.Sleep(100 * time.Millisecond) // send without faults at first
 	start := recorder.Now()
 	do()
 	mu.Lock()
@@ -157,11 +152,10 @@ func (c *trio) outage(q workload.Queue, nodes []*fault.Node, do func()) time.Dur
 	return first
 }
 
-// sendMore sends ten messages through a node, outside the history, and adds them to
-// bodies.
+// sendMore sends ten messages through a node without recording them in the history, and adds them to bodies.
 func (c *trio) sendMore(n *fault.Node, q workload.Queue, bodies map[string]bool) {
 	c.t.Helper()
 	client := c.unrecorded(n)
-	client.Process = len(bodies) // which makes the bodies new ones
+	client.Process = len(bodies) // Process is part of each body, so this makes the bodies unique
 	maps.Copy(bodies, fill(c.t, client, q, 10))
 }

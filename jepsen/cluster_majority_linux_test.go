@@ -13,8 +13,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// Two of three nodes keep serving, under load through the balancer: first when one of them was slow
-// right after it had installed a snapshot, then when one of them has missed a change of members.
+// Two of three nodes must keep serving load from the balancer: first after one of the two stalls right after installing
+// a snapshot, then after one of the two misses a membership change.
 func TestClusterMajorityKeepsServing(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -33,7 +33,7 @@ func TestClusterMajorityKeepsServing(t *testing.T) {
 	founders := c.Nodes()
 	spare, err := c.Spare(t.Context())
 	testenv.Must(t, err)
-	testenv.Must(t, spare.Launch(t.Context())) // the balancer needs its port
+	testenv.Must(t, spare.Launch(t.Context())) // start the spare now, because the balancer needs its port
 	load := c.drive(timeout)
 
 	leader := c.leader(founders...)
@@ -54,7 +54,7 @@ func TestClusterMajorityKeepsServing(t *testing.T) {
 	c.expectFullCycle()
 
 	load.stop()
-	load.options.Slack = time.Minute // there was no majority for a while
+	load.options.Slack = time.Minute // messages may be late, because quorum was lost for a while
 	load.storm.judge()
 	awaitEqualStates(t, slow, spare)
 }
@@ -70,9 +70,8 @@ func failpointBinary(t *testing.T) string {
 	return executable
 }
 
-// stallAfterSnapshot has a follower install a snapshot, and holds up its next fsync until the
-// leader's request has timed out. The third node is killed meanwhile. Snapshots are taken by
-// backups only, since a newer one would hide the fault.
+// stallAfterSnapshot makes a follower install a snapshot, and blocks its next fsync until the leader's request times
+// out. The third node is killed meanwhile. Only backups trigger snapshots, since a newer snapshot would hide the fault.
 func (c *trio) stallAfterSnapshot(proxy *fault.Proxy, socket string, leader, follower, third *fault.Node) {
 	c.t.Helper()
 	setLinks := func(l fault.Link) {
@@ -81,7 +80,7 @@ func (c *trio) stallAfterSnapshot(proxy *fault.Proxy, socket string, leader, fol
 		}
 	}
 	c.kill(follower)
-	lacks := c.status(leader).Groups[0].Applied + 10 // it may have stored entries that are not applied yet
+	lacks := c.status(leader).Groups[0].Applied + 10 // add a margin, as the follower may have stored entries that are not yet applied
 	filler := createQueue(c.t, c.unrecorded(leader), "filler", "30")
 	for _, n := range []*fault.Node{leader, third} {
 		awaitTrue(c.t, "the compaction of the log", func() bool {

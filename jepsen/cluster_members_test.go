@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// Each node in turn is removed and added, then each is replaced, then each is moved, under load.
-// So every change meets the leader too.
+// Under load, each node in turn is removed and re-added, then each is replaced, then each is moved. Every kind of
+// change therefore also affects the leader.
 func TestClusterChangesMembers(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -36,7 +36,7 @@ func TestClusterChangesMembers(t *testing.T) {
 	awaitEqualStates(t, c.Nodes()...)
 }
 
-// removeAndAdd asks the leader for the removal, be it its own.
+// removeAndAdd removes n through the leader, even if n is the leader, and adds n again through via.
 func (c *trio) removeAndAdd(n, via *fault.Node) {
 	c.t.Helper()
 	c.change("remove", c.Remove, n, c.leader())
@@ -66,8 +66,8 @@ func (c *trio) move(n, via *fault.Node) {
 	}
 }
 
-// A single node grows to three under load. Then it and another are removed, and the last is a
-// single node with all that the first had.
+// A single node grows to three under load. Then the original node and another are removed, and the remaining node must
+// have all the original's data.
 func TestClusterGrowsAndShrinks(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -82,7 +82,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	c.SetMember(first)
 	restart(t, first)
 
-	launchAs(t, binary, second, last) // the balancer needs their ports
+	launchAs(t, binary, second, last) // start them now, because the balancer needs their ports
 	load := c.newStorm()
 	clients := load.storm.clients("http://cluster", c.balancedOver(1))
 	clients.Timeout = timeout
@@ -106,15 +106,14 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	load.storm.judge()
 }
 
-// change makes a change of members, and notes it in the history.
+// change performs a membership change and records it in the history.
 func (c *trio) change(what string, do func(ctx context.Context, n, via *fault.Node) error, n, via *fault.Node) {
 	c.t.Helper()
 	c.recorder.Fault(what + " " + c.Name(n))
 	testenv.Must(c.t, do(c.within(2*time.Minute), n, via))
 }
 
-// awaitVoters waits until each of the nodes knows just these as members, all voting, and at
-// the same addresses.
+// awaitVoters waits until each node lists exactly these nodes as members, all voters with their current addresses.
 func (c *trio) awaitVoters(nodes ...*fault.Node) {
 	c.t.Helper()
 	for _, witness := range nodes {
@@ -127,8 +126,8 @@ func (c *trio) awaitVoters(nodes ...*fault.Node) {
 	}
 }
 
-// expectSteadySends fails the test if, up to end, no send was acknowledged for longer than
-// clients wait: then there was no quorum.
+// expectSteadySends fails the test if, before end, the gap between acknowledged sends ever exceeded the client timeout,
+// which indicates a loss of quorum.
 func expectSteadySends(t *testing.T, operations []history.Operation, end time.Duration) {
 	t.Helper()
 	times := []time.Duration{0, end}

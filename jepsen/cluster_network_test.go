@@ -13,8 +13,7 @@ import (
 // netFault breaks links between the leader and two followers for a while.
 type netFault struct {
 	name string
-	// served says that all nodes serve meanwhile, since every one is reached by
-	// another one that reaches the leader.
+	// served is true if all nodes keep serving during the fault, because each can reach the leader through a peer.
 	served bool
 	do     func(n *fault.Network, leader, a, b *fault.Host, hold time.Duration)
 }
@@ -63,8 +62,8 @@ var netFaults = []netFault{
 	}},
 }
 
-// Links fail one way or both, under load. All nodes serve again soon after, and those
-// that reach the leader over another node do so before.
+// Links fail in one or both directions under load. All nodes must serve again soon after the fault ends, and nodes that
+// can reach the leader through a peer must serve during the fault.
 func TestClusterNetworkFaults(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)

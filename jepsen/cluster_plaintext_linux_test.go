@@ -20,9 +20,9 @@ var plaintextMarkers = []string{
 
 const damagedBody = "marker-damaged"
 
-// An unencrypted node and an encrypted one hold the same data. The encrypted one gets it from a
-// snapshot with a damaged body, a repair and the log, and merges it. Only the unencrypted node's
-// raw volume, including its free blocks, and its backups contain plaintext.
+// An unencrypted node and an encrypted node hold the same data. The encrypted node receives it through a snapshot with
+// a damaged body, a repair and the log, and then merges its segments. Plaintext may appear only on the unencrypted
+// node's raw volume (including free blocks) and in its backups.
 func TestClusterPlaintextOnRawVolumes(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -36,7 +36,7 @@ func TestClusterPlaintextOnRawVolumes(t *testing.T) {
 	})
 	plain, encrypted := c.Nodes()[0], c.Nodes()[1]
 	encrypted.SetEncrypted()
-	backup := func(n *fault.Node) string { // which takes a snapshot
+	backup := func(n *fault.Node) string { // a backup also triggers a snapshot
 		path := filepath.Join(dir, c.Name(n)+".backup")
 		runSnapshot(t, "save", path, "--admin", n.Admin())
 		return path
@@ -55,9 +55,9 @@ func TestClusterPlaintextOnRawVolumes(t *testing.T) {
 	insist(t, client, sendRequest("marker-queue-transferred", "x"+damagedBody))
 	backup(plain)
 	segment, offset := findInSegments(t, plain, damagedBody)
-	testenv.Must(t, fault.FlipBit(segment, offset-1, 0)) // the x, so that the marker stays intact
+	testenv.Must(t, fault.FlipBit(segment, offset-1, 0)) // damage the "x" before the marker, so that the marker stays intact
 	c.change("add", c.Add, encrypted, plain)
-	testenv.Must(t, fault.FlipBit(segment, offset-1, 0)) // the original is the source of the repair
+	testenv.Must(t, fault.FlipBit(segment, offset-1, 0)) // undo the damage, so that this node can supply the repair
 	awaitSaid(t, encrypted, "damaged data repaired")
 
 	// The next snapshot merges the segment of the repaired body with the new bodies.

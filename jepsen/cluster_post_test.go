@@ -10,10 +10,10 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// postLoads are 100 subscriptions, which share a signature, and one.
+// postLoads has two loads: 100 subscriptions, which share each message's signature, and a single subscription.
 var postLoads = []struct{ subscriptions, connections int }{{100, 8}, {1, 64}}
 
-// Three nodes deliver what is published to a fast HTTP endpoint.
+// A three-node cluster delivers published messages to a fast HTTP endpoint.
 func TestClusterPosts(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -23,8 +23,8 @@ func TestClusterPosts(t *testing.T) {
 	}
 }
 
-// BenchmarkPostRate measures deliveries by three nodes. The targets are 5,000 a second to 100
-// subscriptions and 1,000 to one.
+// BenchmarkPostRate measures HTTP delivery throughput on three nodes. The targets are 5,000 deliveries per second with
+// 100 subscriptions, and 1,000 with one.
 func BenchmarkPostRate(b *testing.B) {
 	for _, load := range postLoads {
 		b.Run(fmt.Sprint("subscriptions=", load.subscriptions), func(b *testing.B) {

@@ -16,9 +16,8 @@ const (
 	pourBatch = 10
 )
 
-// pour sends messages to a queue through some nodes, at most rate bytes a second,
-// until so many bytes were acknowledged or ctx ends. It returns how many messages
-// that are, and how many may be there besides.
+// pour sends messages through nodes at up to rate bytes per second, until size bytes are acknowledged or ctx is done.
+// It returns the number of acknowledged messages, and the number whose outcome is unknown.
 func (c *trio) pour(ctx context.Context, q workload.Queue, nodes []*fault.Node, size, rate int64) (sent, unknown int64) {
 	c.t.Helper()
 	const perCall = pourBody * pourBatch
@@ -51,8 +50,8 @@ func (c *trio) pour(ctx context.Context, q workload.Queue, nodes []*fault.Node, 
 	return acknowledged.Load(), lost.Load()
 }
 
-// flow sends messages to a queue through some nodes, rate bytes a second, and
-// receives and deletes them, until ctx ends: they are in the log, and leave nothing.
+// flow sends, receives and deletes messages through nodes at rate bytes per second until ctx is done. This grows the
+// log without growing the state.
 func (c *trio) flow(ctx context.Context, q workload.Queue, nodes []*fault.Node, rate int64) {
 	var consuming sync.WaitGroup
 	for i := range 2 * len(nodes) {

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// expectRecover runs holdfast recover, which must end with the code and say the words.
+// expectRecover runs `holdfast recover`, which must exit with code and print words.
 func expectRecover(t *testing.T, code int, words string, args ...string) {
 	t.Helper()
 	if got, said := execute(t, binary, append([]string{"recover"}, args...)...); got != code || !strings.Contains(said, words) {
@@ -22,13 +22,13 @@ func expectRecover(t *testing.T, code int, words string, args ...string) {
 	}
 }
 
-// newSurvivor returns a single node on the folder of a member.
+// newSurvivor returns a standalone node that uses a cluster member's data directory.
 func newSurvivor(t *testing.T, member *fault.Node) *fault.Node {
 	t.Helper()
 	return newNode(t, member.DataDir(), "--node", filepath.Base(member.DataDir()), "--expect-data")
 }
 
-// The best folder is a follower's, killed before it need have heard that its last entry was committed.
+// The most complete directory is that of a follower, which may have been killed before learning of the last commit.
 func TestClusterRecoversFromItsBestDirectory(t *testing.T) {
 	requireAll(t)
 	c := startTrio(t, "--test-mode", "--test-snapshot-entries", "20")
@@ -87,7 +87,7 @@ func TestClusterRecoversFromItsBestDirectory(t *testing.T) {
 	}
 }
 
-// What a release has stored is recovered whole, also if the first attempts are killed.
+// Data written by each earlier release is fully recovered, even if the first recovery attempts are killed.
 func TestClusterOfAReleaseRecovers(t *testing.T) {
 	requireAll(t)
 	releases, err := os.ReadDir(releasesDir)
@@ -118,8 +118,8 @@ func TestClusterOfAReleaseRecovers(t *testing.T) {
 	}
 }
 
-// killRecover kills holdfast recover as soon as it has changed a file of the folder, and
-// reports whether that has left it unfinished.
+// killRecover kills `holdfast recover` as soon as it modifies file in dir, and reports whether that left the recovery
+// unfinished.
 func killRecover(t *testing.T, dir, file string) bool {
 	t.Helper()
 	changed := func(file string) (at time.Time) {
@@ -135,7 +135,7 @@ func killRecover(t *testing.T, dir, file string) bool {
 	for len(ended) == 0 && changed(file).Equal(before) {
 		time.Sleep(50 * time.Microsecond)
 	}
-	_ = process.Process.Kill() // it may have been faster
+	_ = process.Process.Kill() // the process may have exited already
 	if err := <-ended; process.ProcessState.Exited() {
 		testenv.Must(t, err)
 	}
@@ -143,7 +143,7 @@ func killRecover(t *testing.T, dir, file string) bool {
 	return !changed("unfinished").IsZero()
 }
 
-// One damaged body does not cost the last folder. A damaged snapshot is refused.
+// One damaged message body does not prevent recovery from the last directory, but a damaged snapshot does.
 func TestClusterRecoversBesideDamage(t *testing.T) {
 	requireAll(t)
 	members := readRecording(t, format1Release, 3).unpack(t)

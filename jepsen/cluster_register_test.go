@@ -15,16 +15,16 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// register is a tag of a queue that is written and read through all nodes while a test
-// injects its faults, with a history of its own.
+// register uses a queue tag as a linearizable register. The tag is written and read through all nodes while a test
+// injects faults, and the operations go to a separate history.
 type register struct {
 	c        *trio
 	queue    workload.Queue
 	recorder *history.Recorder
-	stop     func() // ends the load, and returns when its calls are answered
+	stop     func() // stops the load and waits for outstanding calls
 }
 
-// driveRegister starts that load, and returns when reads have seen the tag change.
+// driveRegister starts writing and reading the register, and returns once reads have seen its value change.
 func (c *trio) driveRegister() *register {
 	t := c.t
 	t.Helper()
@@ -50,7 +50,7 @@ func (c *trio) driveRegister() *register {
 	return r
 }
 
-// reads counts the values that were read, and the reads that got an error.
+// reads returns the number of distinct values read, and the number of reads that failed.
 func (r *register) reads() (values, failed int) {
 	seen := map[string]bool{}
 	for _, o := range r.recorder.Operations() {
@@ -65,17 +65,17 @@ func (r *register) reads() (values, failed int) {
 	return len(seen), failed
 }
 
-// expectNoResponse ends the load with a read through a node that has no majority.
+// expectNoResponse stops the load, and checks that a read through n, which has no quorum, fails with 503.
 func (r *register) expectNoResponse(n *fault.Node) {
 	t := r.c.t
 	t.Helper()
-	go r.stop() // its last calls wait as long as this one
+	go r.stop() // in parallel, because its last calls block as long as the read below
 	if o := r.c.unrecorded(n).ReadTag(t.Context(), r.queue); o.Status != http.StatusServiceUnavailable || o.Outcome != history.Fail {
 		t.Errorf("a read without a majority: got status %d, outcome %s, want 503 and not-applied", o.Status, o.Outcome)
 	}
 }
 
-// judge ends the load and holds its history against the promises.
+// judge stops the load and checks the register's history for consistency violations.
 func (r *register) judge() {
 	t := r.c.t
 	t.Helper()

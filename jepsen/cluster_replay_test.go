@@ -20,16 +20,16 @@ const (
 	replayGroups = 20
 )
 
-// replayLoad publishes the numbers from 0 on in each group of a topic.
+// replayLoad publishes consecutive numbers, starting at 0, to each message group of a FIFO topic.
 type replayLoad struct {
 	t    *testing.T
 	b    caller
 	sent [replayGroups]int
 }
 
-// An archive is replayed while 1,000 messages a second are published, and the leader dies on
-// the way: the queue gets each group whole, once and in order. So does that of a bounded
-// replay, up to its end, and nothing after it.
+// An archive is replayed while 1,000 messages per second are published, and the leader is killed midway. The queue must
+// receive every message of each group once and in order. The same holds for a bounded replay's queue, which must
+// receive nothing after the ending point.
 func TestClusterReplay(t *testing.T) {
 	requireAll(t)
 	archived, snapshots := 10_000, []string{"--test-mode", "--test-snapshot-entries", "200"}
@@ -62,12 +62,12 @@ func TestClusterReplay(t *testing.T) {
 	})
 	t.Logf("%d messages replayed in %v; the leader was killed with %d left", archived, time.Since(began), left)
 	stop()
-	inParallel(t, replayGroups, l.publish) // behind the seam
+	inParallel(t, replayGroups, l.publish) // publish more after the switch from replay to live delivery
 	l.check("all.fifo", l.sent)
 	l.check("bounded.fifo", bounded)
 }
 
-// insist repeats a request that may have met the failover.
+// insist retries a request for up to a minute, to outlast the failover.
 func (l *replayLoad) insist(r request) (body []byte, err error) {
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		if body, err = l.b.call(r); err == nil || time.Now().After(deadline) {
@@ -87,7 +87,7 @@ func (l *replayLoad) beginning(topic string) string {
 	return between(l.call(snsRequest("GetTopicAttributes", "TopicArn", topic)), "<key>BeginningArchiveTime</key><value>", "<")
 }
 
-// now is a cluster time between the publishes so far and the next: the beginning of a new archive.
+// now returns a cluster time between the previous publish and the next, by reading a new archive's start time.
 func (l *replayLoad) now() string {
 	time.Sleep(5 * time.Millisecond) // an EndingPoint excludes its own millisecond
 	created := l.call(snsRequest("CreateTopic", "Name", "u.fifo", "Attributes.entry.1.key", "FifoTopic", "Attributes.entry.1.value", "true",
@@ -109,7 +109,7 @@ func (l *replayLoad) publish(group int) error {
 	return err
 }
 
-// fill publishes until the topic has had so many messages.
+// fill publishes until the topic has received total messages.
 func (l *replayLoad) fill(total int) {
 	inParallel(l.t, replayGroups, func(group int) (err error) {
 		for err == nil && l.sent[group] < total/replayGroups {
@@ -156,7 +156,7 @@ func (l *replayLoad) replay(queue, policy string) (subscription string) {
 		"Attributes.entry.2.key", "ReplayPolicy", "Attributes.entry.2.value", policy)), "<SubscriptionArn>", "<")
 }
 
-// awaitReplayed waits until a replay has gone over so many messages, and returns how many are left.
+// awaitReplayed waits until a replay has processed at least done messages, and returns how many are left.
 func awaitReplayed(t *testing.T, admin string, done int) (left int) {
 	t.Helper()
 	for deadline := time.Now().Add(3 * time.Minute); time.Now().Before(deadline); time.Sleep(2 * time.Millisecond) {
@@ -180,7 +180,7 @@ func awaitReplayed(t *testing.T, admin string, done int) (left int) {
 	return 0
 }
 
-// check empties a queue, which must hold the numbers of each group up to want, in order.
+// check drains a queue, which must hold the numbers from 0 up to want[g] for each group g, in order.
 func (l *replayLoad) check(queue string, want [replayGroups]int) {
 	var next [replayGroups]atomic.Int64
 	inParallel(l.t, replayGroups, func(int) error {

@@ -23,20 +23,20 @@ var (
 	fourPhaseDelays = []time.Duration{0, time.Second, time.Second, 2 * time.Second, 2 * time.Second}
 )
 
-// attempt is a post as the endpoint saw it.
+// attempt is an HTTP delivery attempt as observed by the endpoint.
 type attempt struct {
 	began, ended time.Time
 	accepted     bool
 }
 
-// attemptRecord is an endpoint that fails each message as often as its text says.
+// attemptRecord is an endpoint that records attempts. A message's text is the number of times to fail it.
 type attemptRecord struct {
 	mu       sync.Mutex
 	attempts map[string][]attempt // by message
 }
 
 func (r *attemptRecord) notified(w http.ResponseWriter, _ *http.Request, e envelope) {
-	const work = 200 * time.Millisecond // so that kills find attempts open
+	const work = 200 * time.Millisecond // response delay, so that kills happen while attempts are in progress
 	failures, _ := strconv.Atoi(e.Message)
 	r.mu.Lock()
 	a := attempt{time.Now(), time.Now().Add(work), len(r.attempts[e.MessageID]) >= failures}
@@ -54,7 +54,7 @@ func (r *attemptRecord) all() map[string][]attempt {
 	return maps.Clone(r.attempts)
 }
 
-// awaitNext returns as soon as another message has had so many attempts.
+// awaitNext waits until the nth delivery attempt of any message begins.
 func (r *attemptRecord) awaitNext(t *testing.T, n int) {
 	t.Helper()
 	since := time.Now()
@@ -65,19 +65,19 @@ func (r *attemptRecord) awaitNext(t *testing.T, n int) {
 	})
 }
 
-// excuses are the changes of the leader. Each allows one repetition of an attempt that was open.
+// excuses lists the leader changes. Each one may cause an attempt that was in progress to be repeated once.
 type excuses struct {
 	kills     []time.Time
-	reporting time.Duration // for how long after its answer an attempt counts as open
-	elections int           // that no kill explains, at unknown times
+	reporting time.Duration // how long after its response an attempt still counts as in progress
+	elections int           // number of elections not caused by a kill; their times are unknown
 }
 
-// explain reports whether the attempts of a message keep to the delays, but for such repetitions.
+// explain reports whether a message's attempts respect the delays, apart from repeats that leader changes excuse.
 func (e excuses) explain(attempts []attempt, delays []time.Duration) bool {
 	if len(attempts) < 2 {
 		return true
 	}
-	const rounding = 2 * time.Millisecond // of cluster time
+	const rounding = 2 * time.Millisecond // rounding error of cluster time
 	last, next := attempts[0], attempts[1]
 	if !last.accepted && len(delays) > 0 && next.began.Sub(last.ended) >= delays[0]-rounding && e.explain(attempts[1:], delays[1:]) {
 		return true
@@ -118,8 +118,8 @@ func TestExcusesForAttempts(t *testing.T) {
 	}
 }
 
-// The leader is killed while messages are in every phase of their schedule. By the endpoint's own
-// record no attempt is early, and each message is delivered or a dead letter.
+// The leader is killed while messages are in every phase of their retry policy. According to the endpoint's own record
+// no attempt may be early, and each message must be delivered or dead-lettered.
 func TestClusterRetriesOutliveLeaders(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -127,7 +127,7 @@ func TestClusterRetriesOutliveLeaders(t *testing.T) {
 	if testenv.Long() {
 		kills = 50
 	}
-	const topics = 32 // with an endpoint each: behind one, a breaker would hold most messages back
+	const topics = 32 // one endpoint each; with a shared endpoint, the circuit breaker would hold back most messages
 	record := &attemptRecord{attempts: map[string][]attempt{}}
 	hook := startWebhook(t, record.notified)
 	c := startTrio(t)
@@ -153,7 +153,7 @@ func TestClusterRetriesOutliveLeaders(t *testing.T) {
 	firstTerm := c.status(c.leader()).Term
 	for i := range kills {
 		leader := c.leader()
-		record.awaitNext(t, 1+(i+4)%(len(fourPhaseDelays)+1)) // each in turn; the first once all phases are filled
+		record.awaitNext(t, 1+(i+4)%(len(fourPhaseDelays)+1)) // cycle through the attempt numbers; the first kill waits until every phase has messages
 		e.kills = append(e.kills, time.Now())
 		c.kill(leader)
 		c.restart(leader)
@@ -169,7 +169,7 @@ func TestClusterRetriesOutliveLeaders(t *testing.T) {
 			return dead[id] == 0 && !slices.ContainsFunc(attempts[id], func(a attempt) bool { return a.accepted })
 		})
 	})
-	if !testenv.Long() { // a busy machine changes leaders by itself
+	if !testenv.Long() { // on a busy machine, elections also happen without a kill
 		e.elections = max(0, int(c.status(c.leader()).Term-firstTerm)-kills)
 	}
 	posts, repeated, cutShort := 0, 0, 0

@@ -20,7 +20,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// keyHolder is a transport that signs for a service.
+// keyHolder is an HTTP transport that signs requests for a service with an access key.
 type keyHolder struct {
 	next    http.RoundTripper
 	key     aws.Credentials
@@ -38,14 +38,14 @@ func (k keyHolder) RoundTrip(r *http.Request) (*http.Response, error) {
 	return k.next.RoundTrip(r)
 }
 
-// revocations changes what a user may do through one node, and tries it through another.
+// revocations changes a user's permissions through one node, and tests them through another.
 type revocations struct {
 	t         *testing.T
 	transport http.RoundTripper
 	root      aws.Credentials
 }
 
-// settle repeats a request, as an SDK does, while the node knows no leader.
+// settle sends a request and, like an SDK, retries it while the node has no leader.
 func (v *revocations) settle(n *fault.Node, key aws.Credentials, r request) (a response, repeated bool) {
 	v.t.Helper()
 	holder := keyHolder{v.transport, key, "sqs"}
@@ -68,7 +68,7 @@ func (v *revocations) expect(n *fault.Node, key aws.Credentials, r request, stat
 	}
 }
 
-// iam has root call an action about a user. A repetition may find its work done.
+// iam calls an IAM action on a user as root. After a retry, 404 and 409 mean that an earlier attempt succeeded.
 func (v *revocations) iam(n *fault.Node, user, action, parameters string) []byte {
 	v.t.Helper()
 	a, repeated := v.settle(n, v.root, request{Body: "Version=2010-05-08&Action=" + action + "&UserName=" + user + "&" + parameters})
@@ -78,8 +78,8 @@ func (v *revocations) iam(n *fault.Node, user, action, parameters string) []byte
 	return []byte(a.Body)
 }
 
-// round makes a key and revokes it, and in between shuts a queue and opens it. It calls changed
-// after each of these four changes.
+// round creates an access key, denies access to a queue, allows it again, and revokes the key. It calls changed after
+// each of these four changes.
 func (v *revocations) round(i int, at, through *fault.Node, changed func(step int)) {
 	user := fmt.Sprint("u", i)
 	v.iam(at, user, "CreateUser", "")
@@ -108,8 +108,8 @@ func (v *revocations) round(i int, at, through *fault.Node, changed func(step in
 	v.expect(through, key, forbidden[i%len(forbidden)], 403, "UnrecognizedClient")
 }
 
-// TestClusterRevocation: a change of a key or a policy (case 52) holds on every node right after its
-// answer, also if the leader dies at that moment.
+// A change to an access key or a policy (case 52) must be in effect on every node as soon as it is acknowledged, even
+// if the leader is killed at that moment.
 func TestClusterRevocation(t *testing.T) {
 	requireAll(t)
 	rounds, killEvery := 12, 11

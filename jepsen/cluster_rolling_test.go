@@ -13,10 +13,10 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// rollFlags make nodes restart from snapshots, and a window outlast any roll.
+// rollFlags make nodes restart from snapshots, and make the deduplication window outlast a rolling restart.
 var rollFlags = []string{"--test-mode", "--test-snapshot-entries", "500", "--test-dedup-window", "1h"}
 
-// roll restarts nodes with a program, each as soon as the one before is ready.
+// roll restarts nodes one at a time with the given binary, waiting for each to become ready.
 func (c *trio) roll(executable string, nodes ...*fault.Node) {
 	c.t.Helper()
 	for _, n := range nodes {
@@ -25,17 +25,17 @@ func (c *trio) roll(executable string, nodes ...*fault.Node) {
 	}
 }
 
-// drain stops a node by holdfast drain.
+// drain stops a node with `holdfast drain`.
 func (c *trio) drain(n *fault.Node) {
 	c.t.Helper()
-	c.recorder.Fault("drain") // none to clients, unless the machine stands still
+	c.recorder.Fault("drain") // clients notice this fault only if the machine stalls
 	if code, said := command(c.t, n, "drain", "--wait", "1m"); code != 0 {
 		c.t.Fatal(said)
 	}
 	expectExit(c.t, n, 0, time.Minute)
 }
 
-// expectUndisturbed fails the test if a client saw an error or no answer.
+// expectUndisturbed fails the test if any client got an error or no response.
 func expectUndisturbed(t *testing.T, operations []history.Operation) {
 	t.Helper()
 	expectNoErrors(t, operations)
@@ -51,8 +51,8 @@ func expectUndisturbed(t *testing.T, operations []history.Operation) {
 	t.Logf("the slowest send took %v", slowest)
 }
 
-// timers are what is to go on over a whole roll: a lease, a window of deduplication, and the
-// schedule of a delivery that fails.
+// timers holds state that must survive a rolling restart: a visibility timeout, a deduplication window, and the retry
+// schedule of a failing delivery.
 type timers struct {
 	t                    *testing.T
 	hook                 *webhook
@@ -60,7 +60,7 @@ type timers struct {
 	accepting, delivered atomic.Bool
 }
 
-// newTimers comes before the nodes, which its endpoint must outlive.
+// newTimers must be called before the nodes are created, so that its HTTP endpoint outlives them.
 func newTimers(t *testing.T) *timers {
 	ts := &timers{t: t}
 	ts.hook = startWebhook(t, func(w http.ResponseWriter, _ *http.Request, _ envelope) {
@@ -106,7 +106,7 @@ func (ts *timers) expectRunning(n *fault.Node) {
 	awaitTrue(ts.t, "the next attempt of the delivery", ts.delivered.Load)
 }
 
-// expectNoDrain fails the test unless a node refuses to drain, for that reason.
+// expectNoDrain checks that `holdfast drain` fails on the node with an error that contains reason.
 func expectNoDrain(t *testing.T, n *fault.Node, reason string) {
 	t.Helper()
 	if code, said := command(t, n, "drain"); code != 1 || !strings.Contains(said, reason) {

@@ -32,15 +32,14 @@ import (
 
 const retriedSends = 1000
 
-// responseDropper is a proxy that passes requests to the nodes in turn, and closes the
-// connection instead of giving a call its first answer.
+// responseDropper is a round-robin proxy that drops the first response to each SDK call by closing the connection.
 type responseDropper struct {
 	t       *testing.T
 	nodes   []caller
-	halfway func() // called before the answer in the middle is dropped
+	halfway func() // called before the middle call's response is dropped
 
 	turn, dropped atomic.Int64
-	calls         sync.Map // invocation ids that have lost an answer
+	calls         sync.Map // invocation IDs whose first response has been dropped
 }
 
 func (p *responseDropper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -61,7 +60,7 @@ func (p *responseDropper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	io.Copy(w, response.Body)
 }
 
-// forward goes on to the next node only if one refuses the connection, and so has got nothing.
+// forward sends r to a node. It tries another only if the connection is refused, when nothing can have arrived.
 func (p *responseDropper) forward(r *http.Request) (response *http.Response, err error) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -79,8 +78,8 @@ func (p *responseDropper) forward(r *http.Request) (response *http.Response, err
 	return response, err
 }
 
-// Every call loses its first answer, and the leader is killed halfway. All bodies are equal.
-// The client is the SDK for Go, or the command behind -args (clients/run.sh retries).
+// The first response to every call is dropped, and the leader is killed halfway. All bodies are identical. The client
+// is the Go SDK, or the command given after -args (see clients/run.sh retries).
 func TestClusterStoresRetriedSendsOnce(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -117,7 +116,7 @@ func TestClusterStoresRetriedSendsOnce(t *testing.T) {
 	awaitEqualStates(t, c.Nodes()...)
 }
 
-// sendWithGo returns the ids of the messages that it has sent.
+// sendWithGo sends messages with the Go SDK and returns their IDs.
 func sendWithGo(t *testing.T, endpoint string) []string {
 	const senders = 20
 	client := sqs.New(sqs.Options{
@@ -145,7 +144,7 @@ func sendWithGo(t *testing.T, endpoint string) []string {
 	return ids
 }
 
-// sendWithCommand is sendWithGo by a program, which prints the ids.
+// sendWithCommand is like sendWithGo, but runs an external client that prints the message IDs.
 func sendWithCommand(t *testing.T, endpoint string) []string {
 	client := exec.CommandContext(t.Context(), flag.Arg(0), flag.Args()[1:]...)
 	client.Args = append(client.Args, endpoint, endpoint+"/000000000000/q", strconv.Itoa(retriedSends))
@@ -159,7 +158,7 @@ func sendWithCommand(t *testing.T, endpoint string) []string {
 	return strings.Fields(string(printed))
 }
 
-// receiveIDs receives until a queue has nothing visible.
+// receiveIDs receives until the queue has no visible messages, and returns the message IDs.
 func receiveIDs(t *testing.T, n *fault.Node, queue string) (ids []string) {
 	t.Helper()
 	node := callersOf(n)[0]

@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// A follower is away until the others have dropped the log that it lacks. It comes
-// back under load, is sent a snapshot, and has the same state as all others.
+// A follower stays down until the other nodes have compacted the log entries that it lacks. It rejoins under load,
+// receives a snapshot, and must reach the same state as the others.
 func TestClusterSnapshotForAFollower(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -55,7 +55,7 @@ func TestClusterSnapshotForAFollower(t *testing.T) {
 	}
 }
 
-// awaitLogFrom waits until the log of a node begins at index or behind it.
+// awaitLogFrom sends messages until the first index in the node's log is at least index.
 func (c *trio) awaitLogFrom(n *fault.Node, index uint64) {
 	c.t.Helper()
 	q := createQueue(c.t, c.unrecorded(n), "filler", "30")
@@ -67,6 +67,6 @@ func (c *trio) awaitLogFrom(n *fault.Node, index uint64) {
 		if time.Now().After(end) {
 			c.t.Fatalf("the log begins at %d, want %d: the follower needs no snapshot", first, index)
 		}
-		c.pour(c.t.Context(), q, []*fault.Node{n}, 10*pourBody*pourBatch, 1<<40) // snapshots follow entries
+		c.pour(c.t.Context(), q, []*fault.Node{n}, 10*pourBody*pourBatch, 1<<40) // more entries trigger the next snapshot
 	}
 }

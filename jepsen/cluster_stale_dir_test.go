@@ -12,17 +12,17 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// staleDir is what nodes call a folder that has lost what it had.
+// staleDir is the text with which nodes report a data directory that was rolled back to an earlier state.
 const staleDir = "stale copy"
 
-// restoreSnapshotEntries is how many entries lie between two snapshots in these tests.
+// restoreSnapshotEntries is the number of log entries between snapshots in these tests.
 const restoreSnapshotEntries = 100
 
-// restoreTest is a cluster in which the backup of one member is put back.
+// restoreTest is a cluster in which one member's data directory is restored from a backup.
 type restoreTest struct {
 	*trio
 	queue  workload.Queue
-	bodies map[string]bool // that were acknowledged
+	bodies map[string]bool // bodies of the acknowledged messages
 }
 
 func newRestoreTest(t *testing.T) *restoreTest {
@@ -34,7 +34,7 @@ func newRestoreTest(t *testing.T) *restoreTest {
 	return r
 }
 
-// backUp copies the folder of a running node, as a snapshot of its disk would.
+// backUp copies the data directory of a running node, as a disk snapshot would.
 func (c *restoreTest) backUp(n *fault.Node) fs.FS {
 	c.t.Helper()
 	testenv.Must(c.t, n.Pause())
@@ -43,8 +43,8 @@ func (c *restoreTest) backUp(n *fault.Node) fs.FS {
 	return directory
 }
 
-// moveOn has the nodes acknowledge messages: a few, or until each has a new snapshot.
-// When it returns no snapshot is due.
+// moveOn sends a few messages or, if pastSnapshot is set, enough for each node to take a new snapshot. When it returns,
+// no snapshot is pending.
 func (c *restoreTest) moveOn(pastSnapshot bool, nodes ...*fault.Node) {
 	c.t.Helper()
 	c.sendMore(nodes[0], c.queue, c.bodies)
@@ -55,8 +55,8 @@ func (c *restoreTest) moveOn(pastSnapshot bool, nodes ...*fault.Node) {
 	awaitTrue(c.t, "the snapshot that is due", func() bool { return haveSnapshots(c.t, due, nodes...) })
 }
 
-// A member comes back with an older copy of its folder while the leader is dead. The third
-// knows better, and does not make a majority with it.
+// A member restarts with a stale data directory while the leader is down. The third member knows that the directory is
+// stale, and must not form a quorum with that member.
 func TestClusterStaleDirectory(t *testing.T) {
 	requireAll(t)
 	rounds := 3
@@ -92,7 +92,7 @@ func TestClusterStaleDirectory(t *testing.T) {
 	awaitEqualStates(t, c.Nodes()...)
 }
 
-// expectRefused checks that both nodes name the older copy, and that they serve nothing.
+// expectRefused checks that both nodes report the stale data directory, and that neither serves requests.
 func (c *restoreTest) expectRefused(stale, witness *fault.Node) {
 	t := c.t
 	t.Helper()
@@ -101,7 +101,7 @@ func (c *restoreTest) expectRefused(stale, witness *fault.Node) {
 	awaitReason(t, stale, staleDir)
 	for _, n := range []*fault.Node{stale, witness} {
 		client := c.unrecorded(n)
-		client.Timeout = time.Second // time for an election
+		client.Timeout = time.Second // long enough for an election
 		if client.Call(t.Context(), "ListQueues", object{}, nil) == nil {
 			t.Errorf("%s answers, by a majority that includes an older copy", c.status(n).Node)
 		}
@@ -111,8 +111,8 @@ func (c *restoreTest) expectRefused(stale, witness *fault.Node) {
 	}
 }
 
-// Only the dead leader knew what the older copy lacks, and the other two have gone on
-// without it. The leader has the last copy of acknowledged messages, and keeps it.
+// Only the dead leader knew that a member's data directory is stale, and the other two members have continued without
+// the leader. The leader holds the only copy of some acknowledged messages, and must preserve it.
 func TestClusterStaleDirectoryWithoutWitness(t *testing.T) {
 	requireAll(t)
 	for _, test := range []struct {
@@ -143,7 +143,7 @@ func TestClusterStaleDirectoryWithoutWitness(t *testing.T) {
 			replaceDir(t, stale, backup)
 			startAs(t, binary, stale, absent)
 			c.moveOn(test.newSnapshot, stale, absent)
-			for range 2 { // a supervisor starts it again
+			for range 2 { // twice, because a supervisor would restart the node
 				expectEndAs(t, binary, leader, 10, staleDir)
 				expectStoredData(t, leader, before)
 			}

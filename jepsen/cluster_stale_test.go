@@ -13,17 +13,17 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// pastState is what a leader that was replaced may still believe: an attribute, a
-// list of queues, and messages to hand out, which have all changed since.
+// pastState is state that a deposed leader could serve stale: a queue attribute, the list of queues, and visible
+// messages. The test changes all three.
 type pastState struct {
 	c         *trio
-	attribute workload.Queue // its VisibilityTimeout is raised
-	messages  workload.Queue // they are received by somebody else
+	attribute workload.Queue // queue whose VisibilityTimeout is raised
+	messages  workload.Queue // queue whose messages another client receives
 }
 
 const pastMessages = 10
 
-// newPastState sets up what is going to change.
+// newPastState creates the queues and messages that the test later changes.
 func (c *trio) newPastState() *pastState {
 	c.t.Helper()
 	client := c.unrecorded(c.leader())
@@ -33,7 +33,7 @@ func (c *trio) newPastState() *pastState {
 	return s
 }
 
-// change changes all of it, on one node.
+// change modifies the attribute, the list of queues and the messages through node n.
 func (s *pastState) change(n *fault.Node) {
 	t := s.c.t
 	t.Helper()
@@ -49,9 +49,9 @@ func (s *pastState) change(n *fault.Node) {
 	}
 }
 
-// ask asks a node for all of it, now, often and on connections of their own, and
-// returns when every question is on its way. The returned function waits for the
-// answers, none of which may be of the past, and counts those that were good.
+// ask reads each part of the state from n the given number of times, concurrently and on separate connections. It
+// returns once all requests are sent. The returned function waits for the responses, none of which may be stale, and
+// returns the number that succeeded.
 func (s *pastState) ask(n *fault.Node, times int) (responded func() int) {
 	t := s.c.t
 	var asking, asked sync.WaitGroup
@@ -79,7 +79,7 @@ func (s *pastState) ask(n *fault.Node, times int) (responded func() int) {
 		read(s.askMessages)
 	}
 	asked.Wait()
-	time.Sleep(200 * time.Millisecond) // until the questions are in the node's sockets
+	time.Sleep(200 * time.Millisecond) // let the requests reach the node's sockets
 	return func() int {
 		asking.Wait()
 		return good
@@ -133,8 +133,8 @@ func (c *trio) recover(q workload.Queue) {
 					c.t.Errorf("n%d does not take messages", i+1)
 					return
 				}
-				client.Timeout += time.Second     // a busy machine needs longer
-				time.Sleep(10 * time.Millisecond) // between two tries
+				client.Timeout += time.Second // allow more time on a busy machine
+				time.Sleep(10 * time.Millisecond)
 			}
 		})
 	}
@@ -142,8 +142,7 @@ func (c *trio) recover(q workload.Queue) {
 	c.t.Logf("all nodes take messages %v later", time.Since(start))
 }
 
-// A leader that stood still answers nothing of the past when it goes on, whatever
-// has been waiting in its sockets.
+// A leader that resumes after a pause must not serve stale data, even for requests already waiting in its sockets.
 func TestClusterPausedLeader(t *testing.T) {
 	requireAll(t)
 	pause := 4 * time.Second
@@ -175,7 +174,7 @@ func TestClusterPausedLeader(t *testing.T) {
 	load.judge(10 * time.Second)
 }
 
-// A leader that only clients still reach answers nothing of the past.
+// A leader that is partitioned from its peers, but still reachable by clients, must not serve stale data.
 func TestClusterIsolatedLeader(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)

@@ -21,7 +21,7 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// trio is a cluster of three under test, with clients of it.
+// trio is a three-node cluster under test, with the history of its clients' operations.
 type trio struct {
 	*fault.Cluster
 	t         testing.TB
@@ -29,8 +29,8 @@ type trio struct {
 	stepDowns *stepDowns
 }
 
-// stepDowns reads the nodes' logs, and notes in a history when a leader steps down. A busy machine
-// causes that without a fault, and the checker allows a receive to run twice only at such times.
+// stepDowns watches the nodes' logs and records in the history when a leader steps down. A busy machine can cause that
+// without an injected fault, and the checker allows a receive to run twice only at such times.
 type stepDowns struct {
 	recorder atomic.Pointer[history.Recorder]
 }
@@ -48,8 +48,8 @@ func startTrio(t testing.TB, flags ...string) *trio {
 	return startTrioWith(t, fault.ClusterOptions{Flags: flags})
 }
 
-// startTrioWith runs three nodes with their data in a folder of the test. When the
-// test has failed, the ends of their output are shown.
+// startTrioWith starts three nodes with their data in a temporary directory. If the test fails, the end of each node's
+// output is logged.
 func startTrioWith(t testing.TB, o fault.ClusterOptions) *trio {
 	t.Helper()
 	c := newTrio(t, o)
@@ -57,13 +57,13 @@ func startTrioWith(t testing.TB, o fault.ClusterOptions) *trio {
 	return c
 }
 
-// newTrio is startTrioWith without the start.
+// newTrio is like startTrioWith, but does not start the nodes.
 func newTrio(t testing.TB, o fault.ClusterOptions) *trio {
 	t.Helper()
 	o.Binary, o.Dir = cmp.Or(o.Binary, binary), t.TempDir()
 	watcher, adjust := &stepDowns{}, o.Adjust
 	o.Adjust = func(i int, o *fault.Options) {
-		if !testenv.Long() { // on its idle machine, nothing excuses a step-down
+		if !testenv.Long() { // the long tier runs on an idle machine, so no step-down is excused there
 			o.Output = watcher
 		}
 		if adjust != nil {
@@ -92,8 +92,7 @@ func newTrio(t testing.TB, o fault.ClusterOptions) *trio {
 	return &trio{Cluster: c, t: t, recorder: history.NewRecorder(io.Discard), stepDowns: watcher}
 }
 
-// skipUnderRace leaves a test out that would take too long there: what it makes the
-// nodes do, others do as well.
+// skipUnderRace skips a test that is too slow under the race detector. Other tests exercise the same code there.
 func skipUnderRace(t *testing.T) {
 	t.Helper()
 	if testenv.Race {
@@ -115,14 +114,14 @@ func newNetwork(t *testing.T) *fault.Network {
 	return n
 }
 
-// within returns a context that ends after d.
+// within returns a context that times out after d.
 func (c *trio) within(d time.Duration) context.Context {
 	ctx, cancel := context.WithTimeout(c.t.Context(), d)
 	c.t.Cleanup(cancel)
 	return ctx
 }
 
-// leader waits for the leader, of the given nodes or of all.
+// leader waits until one of the given nodes (by default, any node) is the leader, and returns it.
 func (c *trio) leader(among ...*fault.Node) *fault.Node {
 	c.t.Helper()
 	n, err := c.Leader(c.within(30*time.Second), among...)
@@ -140,7 +139,7 @@ func (c *trio) client(n *fault.Node) *workload.Client {
 	}
 }
 
-// unrecorded is a client whose operations the history does not hold.
+// unrecorded returns a client of n whose operations are not recorded in the history.
 func (c *trio) unrecorded(n *fault.Node) *workload.Client {
 	client := c.client(n)
 	dropHistory(client)
@@ -151,27 +150,25 @@ func (c *trio) unrecorded(n *fault.Node) *workload.Client {
 // which adds up to gigabytes in the long tier.
 func dropHistory(client *workload.Client) { client.Recorder = history.NewRecorder(io.Discard) }
 
-// status is what a node says of itself.
 func (c *trio) status(n *fault.Node) fault.Status {
 	c.t.Helper()
 	return status(c.t, n)
 }
 
-// kill ends the process of a node.
+// kill kills a node's process and records the fault in the history.
 func (c *trio) kill(n *fault.Node) {
 	c.t.Helper()
 	kill(c.t, n, c.recorder)
 }
 
-// restart starts the process of a node again and waits until all nodes have caught
-// up.
+// restart starts a stopped node and waits until all nodes have caught up.
 func (c *trio) restart(n *fault.Node) {
 	c.t.Helper()
 	restart(c.t, n)
 	c.awaitCaughtUp()
 }
 
-// restartAll ends the processes of all nodes at once, and starts them again.
+// restartAll kills all nodes at once and starts them again.
 func (c *trio) restartAll() {
 	c.t.Helper()
 	if err := c.Kill(); err != nil {
@@ -181,7 +178,7 @@ func (c *trio) restartAll() {
 	c.start()
 }
 
-// start starts the nodes that do not run, and waits until all are ready.
+// start starts the nodes that are not running, and waits until all are ready.
 func (c *trio) start() {
 	c.t.Helper()
 	if err := c.Start(c.t.Context()); err != nil {
@@ -196,13 +193,13 @@ func (c *trio) awaitCaughtUp() {
 	}
 }
 
-// balanced returns a transport whose requests go to the ready nodes in turn.
+// balanced returns a transport that sends requests round-robin to the ready nodes.
 func (c *trio) balanced() http.RoundTripper {
 	c.t.Helper()
 	return c.balancedOver(3)
 }
 
-// balancedOver is balanced for a cluster of which so many nodes are ready at first.
+// balancedOver is like balanced, for a cluster in which only the given number of nodes is ready initially.
 func (c *trio) balancedOver(ready int) http.RoundTripper {
 	c.t.Helper()
 	b, err := balance.New(c.Endpoints(), c.Transport())
@@ -220,7 +217,7 @@ func (c *trio) balancedOver(ready int) http.RoundTripper {
 	return b.Transport()
 }
 
-// member is what a node knows of another.
+// member returns the witness node's view of another cluster member.
 func (c *trio) member(witness, of *fault.Node) fault.Member {
 	c.t.Helper()
 	name := c.Name(of)
@@ -231,8 +228,8 @@ func (c *trio) member(witness, of *fault.Node) fault.Member {
 	return fault.Member{}
 }
 
-// awaitHeard waits until others have told a node that they have applied what any of them
-// has by now.
+// awaitHeard waits until witness knows that each of others has applied the highest index applied so far by any of these
+// nodes.
 func (c *trio) awaitHeard(witness *fault.Node, others ...*fault.Node) {
 	c.t.Helper()
 	goal := max(lastApplied(c.t, witness), lastApplied(c.t, others...))

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// A program of the next state version replaces this one node by node, under load. The
-// way back is open until all members have it and no limit holds the version.
+// A binary with the next state version replaces the current binary node by node, under load. Rollback stays possible
+// until all members run the new binary and no version limit is set.
 func TestClusterRollingUpgrade(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -56,12 +56,12 @@ func TestClusterRollingUpgrade(t *testing.T) {
 	awaitEqualStates(t, c.Nodes()...)
 }
 
-// This program replaces each release node by node, under load. While the version is
-// held, the release takes a folder back.
+// The current binary replaces each earlier release node by node, under load. While the state version is pinned, a node
+// can be rolled back to the release.
 func TestClusterRollsFromRelease(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
-	releases := map[string]int{version2Release: 2, version5Release: 5} // the oldest that rolls, and the newest
+	releases := map[string]int{version2Release: 2, version5Release: 5} // the oldest release that supports rolling upgrades, and the newest
 	if testenv.Long() {
 		releases[version3Release], releases[version4Release] = 3, 4
 	}
@@ -109,7 +109,7 @@ func (c *trio) limitVersion(limit int) {
 	}
 }
 
-// hasVersion reports whether all nodes say that a state version is in force.
+// hasVersion reports whether the given state version is active on all nodes.
 func (c *trio) hasVersion(version int) bool {
 	c.t.Helper()
 	return !slices.ContainsFunc(c.Nodes(), func(n *fault.Node) bool {
@@ -118,20 +118,19 @@ func (c *trio) hasVersion(version int) bool {
 	})
 }
 
-// expectVersionStays gives the leader the occasion to raise the version, which it must
-// not take.
+// expectVersionStays gives the leader a chance to raise the state version, and checks that it does not.
 func (c *trio) expectVersionStays(version int) {
 	c.t.Helper()
 	leader := c.leader()
 	c.awaitHeard(leader, c.Others(leader)...)
-	time.Sleep(time.Second) // of load
+	time.Sleep(time.Second) // let the load run
 	if !c.hasVersion(version) {
 		c.t.Fatalf("the state version is not %d any more", version)
 	}
 }
 
-// expectTooOld starts this program on a folder of a later version. It ends if it finds
-// that out by itself, and waits if the others tell it first.
+// expectTooOld starts the current binary on a data directory with a later state version. The node exits if it detects
+// the mismatch itself, and waits if its peers report the mismatch first.
 func expectTooOld(t *testing.T, n *fault.Node, version int) {
 	t.Helper()
 	n.SetBinary(binary)

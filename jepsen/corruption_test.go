@@ -64,8 +64,7 @@ func newestSegment(t *testing.T, n *fault.Node) (path string, size int64) {
 	return path, info.Size()
 }
 
-// expectRefusal starts the node, which must refuse with the exit code of corrupt
-// data, name the file and say what to do.
+// expectRefusal starts the node, which must exit with the code for corrupt data, name the file, and suggest a fix.
 func expectRefusal(t *testing.T, n *fault.Node, path string) {
 	t.Helper()
 	before := len(n.Output())
@@ -84,8 +83,7 @@ func expectRefusal(t *testing.T, n *fault.Node, path string) {
 	}
 }
 
-// A flipped bit before intact records may be in what was acknowledged: nothing
-// but a refusal is right.
+// A flipped bit that is followed by intact records may be in acknowledged data, so the node must refuse to start.
 func TestCorruptedDataRefused(t *testing.T) {
 	shareMachine(t)
 	node := startNode(t)
@@ -109,12 +107,12 @@ func TestCorruptedDataRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	restart(t, node) // the refusals changed nothing
+	restart(t, node) // the failed starts must not have changed any data
 	expectAll(t, client, q, bodies)
 }
 
-// stopWithSegment returns a node that was stopped, and the newest segment of the 50
-// messages in its queue: the first one may have been merged.
+// stopWithSegment returns a stopped node whose queue has 50 messages, and its newest segment file. The first segment is
+// not used because it may have been merged.
 func stopWithSegment(t *testing.T) (node *fault.Node, q workload.Queue, bodies map[string]bool, segment string) {
 	t.Helper()
 	node = startNode(t, "--test-mode", "--test-snapshot-entries", "10")
@@ -126,8 +124,8 @@ func stopWithSegment(t *testing.T) (node *fault.Node, q workload.Queue, bodies m
 	return node, q, bodies, lastListedSegment(t, node.DataDir())
 }
 
-// lastListedSegment is the last segment that the snapshot lists. The directory can also hold a segment
-// of a snapshot that the stop aborted, which the next start deletes without reading it.
+// lastListedSegment returns the last segment in the snapshot's manifest. The directory may also hold a segment from a
+// snapshot aborted by the shutdown, which the next start deletes without reading.
 func lastListedSegment(t *testing.T, data string) string {
 	t.Helper()
 	manifests, err := filepath.Glob(filepath.Join(data, "snapshots", "*", "bodies.json"))
@@ -146,8 +144,8 @@ func lastListedSegment(t *testing.T, data string) string {
 	return filepath.Join(data, "segments", fmt.Sprintf("%020d-%d.seg", last.First, last.Serial))
 }
 
-// A flipped bit in a file of the snapshot, or in what tells where a segment has
-// its bodies, may hide messages: nothing but a refusal is right.
+// A flipped bit in a snapshot file, or in the footer that locates a segment's bodies, may hide messages, so the node
+// must refuse to start.
 func TestDamagedSnapshotRefused(t *testing.T) {
 	requireAll(t)
 	node, q, bodies, segment := stopWithSegment(t)
@@ -163,7 +161,7 @@ func TestDamagedSnapshotRefused(t *testing.T) {
 		}
 		offset, bit := random.Int64N(info.Size()), uint(random.IntN(8))
 		if path == segment {
-			offset = info.Size() - 1 - random.Int64N(56) // the footer
+			offset = info.Size() - 1 - random.Int64N(56) // within the segment's footer
 		}
 		t.Logf("bit %d of byte %d of %d of %s", bit, offset, info.Size(), path)
 		if err := fault.FlipBit(path, offset, bit); err != nil {
@@ -174,15 +172,15 @@ func TestDamagedSnapshotRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	restart(t, node) // the refusals changed nothing
+	restart(t, node) // the failed starts must not have changed any data
 	expectAll(t, newClient(t, node), q, bodies)
 }
 
-// One rotten body is never handed out, and keeps nobody else's message back.
+// A message with a damaged body is never delivered, and does not block other messages.
 func TestDamagedBodyIsWithheld(t *testing.T) {
 	requireAll(t)
 	node, q, bodies, segment := stopWithSegment(t)
-	if err := fault.FlipBit(segment, 500, 3); err != nil { // of the first body there
+	if err := fault.FlipBit(segment, 500, 3); err != nil { // the offset is within the segment's first body
 		t.Fatal(err)
 	}
 	restart(t, node)
@@ -218,8 +216,8 @@ func awaitTrue(t testing.TB, what string, is func() bool) {
 	}
 }
 
-// lastRecord returns where the last record of a segment of the log begins and ends;
-// zeros may follow it. Each record has its length before it.
+// lastRecord returns the offsets of the last record in a log segment. Records are length-prefixed, and zero padding may
+// follow the last one.
 func lastRecord(segment []byte) (begin, end int) {
 	for {
 		length, n := encoding.Uvarint(segment[end:])
@@ -230,8 +228,8 @@ func lastRecord(segment []byte) (begin, end int) {
 	}
 }
 
-// A log that ends before an acknowledged entry is no torn write. The node says so, and
-// goes on without the entry only when its operator accepts that.
+// A log that ends before an acknowledged entry is data loss, not a torn write. The node reports this, and continues
+// without the entry only if the operator accepts the loss.
 func TestShortenedLogRefused(t *testing.T) {
 	requireAll(t)
 	node := startNode(t)
@@ -256,9 +254,8 @@ func TestShortenedLogRefused(t *testing.T) {
 	expectAll(t, client, q, bodies)
 }
 
-// What a power failure leaves of a write that was not acknowledged is cut off.
-// The last message of this test plays that write: its record is torn in several
-// ways, and the node's note of what it has applied is that from before.
+// A partial, unacknowledged write left by a power failure is truncated. The test simulates this with its last message:
+// it tears the record in several ways, and restores the "committed" file from before the write.
 func TestTornTailIsRepaired(t *testing.T) {
 	shareMachine(t)
 	node := startNode(t)
@@ -310,7 +307,7 @@ func TestTornTailIsRepaired(t *testing.T) {
 	expectAll(t, client, q, bodies)
 }
 
-// Two processes on one data folder would ruin it.
+// A second process must not open a data directory that is in use, because it would corrupt the data.
 func TestSecondProcessOnSameData(t *testing.T) {
 	shareMachine(t)
 	node := startNode(t)

@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// dirFormat is the format that the data folder of a node says it has.
+// dirFormat returns the format version recorded in a node's data directory.
 func dirFormat(t *testing.T, n *fault.Node) int {
 	t.Helper()
 	var identity struct{ Format int }
@@ -30,7 +30,7 @@ func readJSON(t *testing.T, path string, v any) {
 	testenv.Must(t, json.Unmarshal(data, v))
 }
 
-// copyDir copies the data folder of a node whose process is gone or paused.
+// copyDir copies the data directory of a stopped or paused node.
 func copyDir(t testing.TB, n *fault.Node) fs.FS {
 	t.Helper()
 	dir := t.TempDir()
@@ -38,18 +38,18 @@ func copyDir(t testing.TB, n *fault.Node) fs.FS {
 	return os.DirFS(dir)
 }
 
-// replaceDir gives a stopped node another data folder.
+// replaceDir replaces the data directory of a stopped node.
 func replaceDir(t *testing.T, n *fault.Node, directory fs.FS) {
 	t.Helper()
 	testenv.Must(t, os.RemoveAll(n.DataDir()))
 	testenv.Must(t, os.CopyFS(n.DataDir(), directory))
 }
 
-// checksums are those of files, by path.
+// checksums maps file paths to CRC-32 checksums.
 type checksums map[string]uint32
 
-// storedData has a checksum of each file of a node's log, snapshots and bodies. Zeros at
-// the end do not count: the log writes them ahead, and cuts them off when it is opened.
+// storedData returns a checksum for each of a node's log, snapshot and body files. Trailing zeros are ignored, because
+// the log preallocates them and truncates them when it is opened.
 func storedData(t *testing.T, n *fault.Node) checksums {
 	t.Helper()
 	directory, sums := os.DirFS(n.DataDir()), checksums{}
@@ -64,7 +64,7 @@ func storedData(t *testing.T, n *fault.Node) checksums {
 	return sums
 }
 
-// expectStoredData fails the test unless storedData is what it was.
+// expectStoredData fails the test unless the node's files still have the checksums in want.
 func expectStoredData(t *testing.T, n *fault.Node, want checksums) {
 	t.Helper()
 	if got := storedData(t, n); len(got) == 0 || !maps.Equal(got, want) {
@@ -72,7 +72,7 @@ func expectStoredData(t *testing.T, n *fault.Node, want checksums) {
 	}
 }
 
-// expectSound has `wal verify` of a program read the folder of a node.
+// expectSound checks that the given binary's `wal verify` accepts the node's data directory.
 func expectSound(t *testing.T, executable string, n *fault.Node, flags ...string) {
 	t.Helper()
 	if code, said := execute(t, executable, append([]string{"wal", "verify", n.DataDir()}, flags...)...); code != 0 {
@@ -80,7 +80,7 @@ func expectSound(t *testing.T, executable string, n *fault.Node, flags ...string
 	}
 }
 
-// loggedKinds counts, by kind, what `wal dump` of a program finds behind an entry.
+// loggedKinds runs the given binary's `wal dump`, and counts by kind the commands that follow the given log index.
 func loggedKinds(t *testing.T, executable string, n *fault.Node, after uint64, flags ...string) map[string]int {
 	t.Helper()
 	code, said := execute(t, executable, append([]string{"wal", "dump", n.DataDir()}, flags...)...)

@@ -16,8 +16,7 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// newDisk makes a disk of the given size in bytes, or skips the test where there can
-// be none.
+// newDisk creates a disk of the given size in bytes, or skips the test if the system cannot provide one.
 func newDisk(t *testing.T, size int64) *fault.Disk {
 	t.Helper()
 	disk, err := fault.NewDisk(t.TempDir(), size)
@@ -35,8 +34,8 @@ func newDisk(t *testing.T, size int64) *fault.Disk {
 	return disk
 }
 
-// startOnDisk runs a node on a disk of its own, whose faults hit nobody else. What it
-// cannot do it refuses soon, but not because the machine stood still for seconds.
+// startOnDisk starts a node on its own disk, so that disk faults affect nothing else. The request timeout is short
+// enough to fail quickly, but tolerates a machine that stalls for a few seconds.
 func startOnDisk(t *testing.T, flags ...string) (*fault.Disk, *fault.Node) {
 	t.Helper()
 	disk := newDisk(t, 128<<20)
@@ -45,9 +44,8 @@ func startOnDisk(t *testing.T, flags ...string) (*fault.Disk, *fault.Node) {
 	return disk, node
 }
 
-// After a failed write nobody knows what is on the disk: the node acknowledges
-// nothing more and ends. What it had acknowledged is there after the power
-// failure that is played here.
+// After a failed write the contents of the disk are unknown, so the node must stop acknowledging requests and exit.
+// Everything it had acknowledged must survive the simulated power failure.
 func TestBrokenDiskEndsTheNode(t *testing.T) {
 	requireAll(t)
 	disk, node := startOnDisk(t)
@@ -68,8 +66,8 @@ func TestBrokenDiskEndsTheNode(t *testing.T) {
 	expectAll(t, client, q, bodies)
 }
 
-// The power fails under load, at random moments: what was acknowledged is kept,
-// and what was acknowledged as deleted does not come back.
+// The power fails at random moments under load. Acknowledged sends must survive, and messages whose deletion was
+// acknowledged must not reappear.
 func TestPowerLoss(t *testing.T) {
 	requireAll(t)
 	plan := killPlan{kills: 2, low: time.Second, high: 3 * time.Second, minSent: 100, snapshot: "100"}
@@ -91,9 +89,8 @@ func TestPowerLoss(t *testing.T) {
 	}, standardDemands)
 }
 
-// The power fails while snapshots are written one after the other: no body is
-// lost, whether it is in the log only, in a segment, or on its way, and the state
-// is what it was, to the last bit.
+// The power fails while the node takes snapshots continuously. No message body may be lost, whether it is only in the
+// log, in a segment, or being moved to one, and the recovered state must be identical.
 func TestPowerFailsDuringSnapshots(t *testing.T) {
 	requireAll(t)
 	disk, node := startOnDisk(t, "--test-mode", "--test-snapshot-entries", "20")
@@ -105,16 +102,16 @@ func TestPowerFailsDuringSnapshots(t *testing.T) {
 		rounds = 20
 	}
 	for round := range rounds {
-		// Triggers are looked at every 250 ms; where in a snapshot it fails is chance.
+		// Snapshot triggers are checked every 250 ms, so the failure hits a random point in a snapshot.
 		for start := time.Now(); time.Since(start) < time.Duration(600+70*(round%4))*time.Millisecond; {
-			client.Process++ // which is a part of the bodies
+			client.Process++ // Process is part of each body, so this makes the bodies unique
 			maps.Copy(bodies, fill(t, client, q, 20))
 		}
 		before := fullDigest(t, node)
 		if err := disk.Break(); err != nil {
 			t.Fatal(err)
 		}
-		client.Send(t.Context(), q, "after", history.QueueDefault) // the node notices
+		client.Send(t.Context(), q, "after", history.QueueDefault) // a write makes the node notice the broken disk
 		expectExit(t, node, 4, time.Minute)
 		if err := disk.Remount(); err != nil {
 			t.Fatal(err)
@@ -130,8 +127,8 @@ func TestPowerFailsDuringSnapshots(t *testing.T) {
 	expectAll(t, client, q, bodies)
 }
 
-// Below the reserve a node takes nothing that makes it grow, still hands out and
-// deletes, and takes messages again when there is space.
+// When free disk space is below the reserve, a node rejects requests that grow its data but still serves receives and
+// deletes. It accepts messages again once there is space.
 func TestLowDiskRefusesGrowthOnly(t *testing.T) {
 	requireAll(t)
 	disk, node := startOnDisk(t)
@@ -157,8 +154,7 @@ func TestLowDiskRefusesGrowthOnly(t *testing.T) {
 	awaitSend(t, client, q, func(o history.Operation) bool { return o.Outcome == history.OK })
 }
 
-// A node that its own messages have filled comes back when consumers empty the
-// queues, and nobody has to make room for it.
+// A node whose disk is full of its own messages recovers when consumers drain the queues, with no operator action.
 func TestFullDiskHealsWhenQueuesAreEmptied(t *testing.T) {
 	requireAll(t)
 	disk, node := startOnDisk(t)
@@ -185,15 +181,15 @@ func TestFullDiskHealsWhenQueuesAreEmptied(t *testing.T) {
 	awaitSend(t, client, q, func(o history.Operation) bool { return o.Outcome == history.OK })
 }
 
-// A disk without any room left ends the node at the first write that fails, and
-// all that it had acknowledged is there once there is room.
+// When the disk is completely full, the node exits at the first failed write. Everything it had acknowledged must be
+// there once space is freed.
 func TestNoSpaceEndsTheNode(t *testing.T) {
 	requireAll(t)
 	disk, node := startOnDisk(t)
 	client := newClient(t, node)
 	q := createQueue(t, client, "q", "300")
 	bodies := fill(t, client, q, 10)
-	if err := disk.Fill(128 << 10); err != nil { // the file system needs some for the ballast itself
+	if err := disk.Fill(128 << 10); err != nil { // leave some space, which the file system needs for the filler file itself
 		t.Fatal(err)
 	}
 	writeUntilEnd(t, node, client, q)
@@ -207,9 +203,8 @@ func TestNoSpaceEndsTheNode(t *testing.T) {
 	}
 }
 
-// writeUntilEnd sets a large attribute again and again until the node has ended: of
-// what passes when the disk is low it takes the most space in the log, which has some
-// ahead.
+// writeUntilEnd sets a large queue attribute repeatedly until the node exits. Of the requests allowed on a low disk,
+// this one uses up the log's preallocated space fastest.
 func writeUntilEnd(t *testing.T, node *fault.Node, c *workload.Client, q workload.Queue) {
 	t.Helper()
 	arn, err := c.ARN(t.Context(), q)
@@ -227,7 +222,7 @@ func writeUntilEnd(t *testing.T, node *fault.Node, c *workload.Client, q workloa
 	}
 }
 
-// awaitSend sends until an answer is as wanted, which it must be soon.
+// awaitSend sends messages until a result satisfies wanted, and fails the test after a minute.
 func awaitSend(t *testing.T, c *workload.Client, q workload.Queue, wanted func(history.Operation) bool) history.Operation {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
@@ -239,8 +234,7 @@ func awaitSend(t *testing.T, c *workload.Client, q workload.Queue, wanted func(h
 	return history.Operation{}
 }
 
-// A node whose disk hangs breaks all connections, so that clients turn to
-// others, and ends as soon as the kernel lets it.
+// A node whose disk hangs closes all connections, so that clients fail over, and exits as soon as the kernel allows.
 func TestStalledDiskEndsTheNode(t *testing.T) {
 	requireAll(t)
 	disk, node := startOnDisk(t)
@@ -258,7 +252,7 @@ func TestStalledDiskEndsTheNode(t *testing.T) {
 		if took := time.Since(start); took > time.Minute {
 			t.Fatalf("the node listens %v after its disk froze", took)
 		}
-		time.Sleep(50 * time.Millisecond) // between two looks
+		time.Sleep(50 * time.Millisecond)
 	}
 	if err := disk.Thaw(); err != nil {
 		t.Fatal(err)
@@ -270,7 +264,7 @@ func TestStalledDiskEndsTheNode(t *testing.T) {
 	}
 }
 
-// listens reports whether the API port takes connections.
+// listens reports whether the API port accepts connections.
 func listens(n *fault.Node) bool {
 	conn, err := net.Dial("tcp", strings.TrimPrefix(n.Endpoint(), "http://"))
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// misbehave answers in the way that the path ends with.
+// misbehave is an HTTP handler that fails in the way named by the last element of the request path.
 func misbehave(w http.ResponseWriter, r *http.Request) {
 	switch way := path.Base(r.URL.Path); way {
 	case "hang":
@@ -46,13 +46,13 @@ func misbehave(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// Endpoints that fail in every way do not block the healthy ones of their topic, fail no publish,
-// and cost the node little memory.
+// Endpoints that fail in various ways must not block the topic's healthy endpoints, fail any publish, or use much of
+// the node's memory.
 func TestBadEndpointsBesideHealthyOnes(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
 	const healthy, pause = 4, 20 * time.Millisecond
-	// In the short form nothing times out: who waits for a hanging attempt waits for good.
+	// The short run has no effective timeout, so a delivery blocked behind a hanging attempt would never arrive.
 	publishes, timeout := 80, "15m"
 	if testenv.Long() {
 		publishes, timeout = 3000, "15s"
@@ -100,7 +100,7 @@ func TestBadEndpointsBesideHealthyOnes(t *testing.T) {
 
 	memory := sumMetric(t, "process_resident_memory_bytes", node) / (1 << 20)
 	t.Logf("p99 %v alone, %v beside %d posts to bad endpoints; %.0f MiB resident", alone, beside, posts.Load(), memory)
-	if runtime.GOOS == "linux" && (memory == 0 || memory > 512) { // macOS does not report it
+	if runtime.GOOS == "linux" && (memory == 0 || memory > 512) { // macOS does not report resident memory
 		t.Errorf("got %.0f MiB resident, want at most 512", memory)
 	}
 }

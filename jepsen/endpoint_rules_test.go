@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// expectRefusedAddresses waits until nodes have counted so many, and one has told these words.
+// expectRefusedAddresses waits until one node has logged words and the nodes have counted want rejected addresses.
 func expectRefusedAddresses(t *testing.T, want int, words string, nodes ...*fault.Node) {
 	t.Helper()
 	awaitSaidByOne(t, words, nodes)
@@ -34,8 +34,8 @@ func subscribeURL(t *testing.T, b caller, url string) {
 	insist(t, b, snsRequest("Subscribe", "TopicArn", topicARN+"unconfirmed", "Protocol", "http", "Endpoint", url))
 }
 
-// No allow list opens a port of a member, and a rule that one node was told holds under the next
-// leader.
+// An allow list never permits deliveries to a member's peer or admin port, and a deny rule set through one node still
+// applies under the next leader.
 func TestClusterRefusesAddresses(t *testing.T) {
 	requireAll(t)
 	var posts atomic.Int32
@@ -71,10 +71,10 @@ func TestClusterRefusesAddresses(t *testing.T) {
 	}
 }
 
-// Nodes whose API is open to a network, here one of the test's own, do not call loopback.
+// Nodes whose API is exposed to a network (here a private test network) do not deliver to loopback addresses.
 func TestClusterOnANetworkRefusesLoopback(t *testing.T) {
 	requireAll(t)
-	const address = "127.0.0.1:8080" // each host has a loopback of its own
+	const address = "127.0.0.1:8080" // each host in the network has its own loopback interface
 	network := newNetwork(t)
 	var posts atomic.Int32
 	server := &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { posts.Add(1) })}
@@ -92,8 +92,8 @@ func TestClusterOnANetworkRefusesLoopback(t *testing.T) {
 	}
 }
 
-// A cluster that a release without these settings has formed delivers by their defaults, and tells
-// how to put a flag in force.
+// A cluster bootstrapped by a release without the delivery settings uses their defaults after an upgrade, and logs the
+// command that makes a flag take effect.
 func TestUpgradeTellsOfDeliveryFlags(t *testing.T) {
 	shareMachine(t)
 	hook := startWebhook(t, func(http.ResponseWriter, *http.Request, envelope) {})

@@ -17,10 +17,10 @@ import (
 
 const (
 	fanOutQueues = 5
-	fanOutLeast  = 20 // fewer answered publishes prove nothing
+	fanOutLeast  = 20 // minimum number of acknowledged publishes for a meaningful run
 )
 
-// fanOutKills is how often the node is killed.
+// fanOutKills returns how many times to kill the node.
 func fanOutKills(t *testing.T) int {
 	switch {
 	case testenv.Long():
@@ -31,9 +31,8 @@ func fanOutKills(t *testing.T) int {
 	return 12
 }
 
-// A publish and its copies are one entry of the log: after a kill all queues have a
-// message or none has it, those whose publish was answered have it, and nothing is
-// there twice.
+// A publish and its fan-out are a single log entry. After a kill, a message must be in all queues or in none, every
+// acknowledged message must be in all queues, and there must be no duplicates.
 func TestKillDuringPublish(t *testing.T) {
 	requireAll(t)
 	random := rand.New(rand.NewPCG(newSeed(t), 2))
@@ -41,7 +40,7 @@ func TestKillDuringPublish(t *testing.T) {
 	b := caller{node.Endpoint(), http.DefaultClient}
 	topic := makeFanOut(t, b, fanOutQueues)
 	responded, stop := publishAlways(t, b, topic, func(context.Context) {})
-	for i := 0; i < fanOutKills(t) || i < 4*fanOutKills(t) && count(responded) < fanOutLeast; i++ { // less happens on a slow machine
+	for i := 0; i < fanOutKills(t) || i < 4*fanOutKills(t) && count(responded) < fanOutLeast; i++ { // a slow machine may need extra kills to reach fanOutLeast
 		time.Sleep(100*time.Millisecond + time.Duration(random.Int64N(int64(900*time.Millisecond))))
 		if err := node.Kill(); err != nil {
 			t.Fatal(err)
@@ -49,15 +48,15 @@ func TestKillDuringPublish(t *testing.T) {
 		restart(t, node)
 	}
 	stop()
-	if err := node.Kill(); err != nil { // decides what was under way
+	if err := node.Kill(); err != nil { // a final restart settles the publishes in progress
 		t.Fatal(err)
 	}
 	restart(t, node)
 	checkFanOut(t, b, fanOutQueues, fanOutLeast, responded)
 }
 
-// publishAlways has four clients publish until stop is called. Each calls pause after a
-// successful publish. It returns the texts that were answered.
+// publishAlways runs four publishers until stop is called. Each calls pause after a successful publish. The keys of
+// responded are the texts of the acknowledged messages.
 func publishAlways(t *testing.T, b caller, topic string, pause func(context.Context)) (responded *sync.Map, stop func()) {
 	t.Helper()
 	responded = &sync.Map{}
@@ -82,7 +81,7 @@ func publishAlways(t *testing.T, b caller, topic string, pause func(context.Cont
 	}
 }
 
-// count is the number of texts that were answered.
+// count returns the number of acknowledged messages in responded.
 func count(responded *sync.Map) (n int) {
 	responded.Range(func(any, any) bool {
 		n++
@@ -91,7 +90,7 @@ func count(responded *sync.Map) (n int) {
 	return n
 }
 
-// makeFanOut makes a topic with queues, and returns its ARN.
+// makeFanOut creates a topic with the given number of subscribed queues, and returns its ARN.
 func makeFanOut(t *testing.T, b caller, queues int) (topic string) {
 	t.Helper()
 	if _, err := query(b, url.Values{"Action": {"CreateTopic"}, "Name": {"t"}}); err != nil {
@@ -113,7 +112,7 @@ func makeFanOut(t *testing.T, b caller, queues int) (topic string) {
 	return topic
 }
 
-// inParallel calls f for 0 to n-1, some at a time.
+// inParallel calls f for each i in [0, n), on 16 goroutines.
 func inParallel(t *testing.T, n int, f func(i int) error) {
 	t.Helper()
 	var workers sync.WaitGroup
@@ -134,8 +133,8 @@ func inParallel(t *testing.T, n int, f func(i int) error) {
 	}
 }
 
-// checkFanOut checks that all queues have the same messages, each once, and among
-// them those that were answered, of which there must be so many at least.
+// checkFanOut checks that all queues have the same messages, without duplicates, including every acknowledged message.
+// least is the minimum number of acknowledged messages.
 func checkFanOut(t *testing.T, b caller, queues, least int, responded *sync.Map) {
 	t.Helper()
 	var mu sync.Mutex

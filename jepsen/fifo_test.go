@@ -8,13 +8,12 @@ import (
 	"holdfast.internal/jepsen/checker"
 )
 
-// dedupWindow is how long the nodes know a deduplication id: not long, so that many
-// are used anew, but longer than a node takes to start on a busy machine.
+// dedupWindow is how long the nodes remember a deduplication ID. It is short enough for many IDs to be reused after
+// they expire, but longer than a node takes to start on a busy machine.
 const dedupWindow = 5 * time.Second
 
-// A node that is killed under load keeps the promises of FIFO queues: the order
-// and the lock of each group, deduplication within its window and not beyond,
-// sequence numbers.
+// A node that is killed under load keeps the FIFO guarantees: ordering and locking within each message group,
+// deduplication within the window but not beyond it, and sequence numbers.
 func TestKillFIFO(t *testing.T) {
 	requireAll(t)
 	plan := killPlan{kills: 3, low: 2 * time.Second, high: 4 * time.Second, minSent: 400, snapshot: "300"}
@@ -29,7 +28,7 @@ func TestKillFIFO(t *testing.T) {
 	s.blow(s.ordered(s.clients(), dedupWindow), s.kill, fifoDemands)
 }
 
-// fifoDemands are the situations that the promises of FIFO queues are about.
+// fifoDemands returns the coverage that a run needs in order to exercise the FIFO guarantees.
 func fifoDemands(c checker.Coverage, plan killPlan) []demand {
 	return []demand{
 		{"kills", c.Faults, plan.kills},

@@ -14,11 +14,11 @@ import (
 
 // killPlan says how often and how fast brokers are killed.
 type killPlan struct {
-	kills    int           // or other strikes
-	low      time.Duration // shortest time of load between two kills
-	high     time.Duration // longest
-	minSent  int           // fewer acknowledged sends prove nothing
-	snapshot string        // --test-snapshot-entries
+	kills    int           // number of kills or other injected faults
+	low      time.Duration // minimum time under load between two kills
+	high     time.Duration // maximum time under load between two kills
+	minSent  int           // minimum number of acknowledged sends for a meaningful run
+	snapshot string        // value of --test-snapshot-entries
 }
 
 func planKills(t *testing.T) killPlan {
@@ -31,12 +31,12 @@ func planKills(t *testing.T) killPlan {
 	return killPlan{kills: 30, low: 300 * time.Millisecond, high: 2500 * time.Millisecond, minSent: 3000, snapshot: "2000"}
 }
 
-// nodeStorm is a storm over one node.
+// nodeStorm is a storm (load with fault injection) against a single node.
 type nodeStorm struct {
 	*storm
 	node    *fault.Node
 	plan    killPlan
-	slowest time.Duration // of the starts
+	slowest time.Duration // longest startup time so far
 }
 
 func newNodeStorm(t *testing.T, node *fault.Node, plan killPlan) *nodeStorm {
@@ -44,24 +44,24 @@ func newNodeStorm(t *testing.T, node *fault.Node, plan killPlan) *nodeStorm {
 	return &nodeStorm{storm: newStorm(t), node: node, plan: plan}
 }
 
-// clients are those of the node.
+// clients returns the standard producers and consumers, connected to the node.
 func (s *nodeStorm) clients() workload.Standard { return s.storm.clients(s.node.Endpoint(), nil) }
 
-// blow loads the node while strike brings it down and up again, drains it, and
-// holds the history against the promises.
+// blow runs load against the node while strike repeatedly takes it down and restarts it. It then drains the queues, and
+// checks the history against the delivery guarantees.
 func (s *nodeStorm) blow(load loader, strike func(), demands demands) {
 	s.t.Helper()
 	s.start(load)
 	s.strikes(s.plan, strike, demands)
 	s.stop()
-	// What was under way and unanswered is decided by one more restart.
+	// One more restart settles the requests that got no response.
 	kill(s.t, s.node, s.recorder)
 	restart(s.t, s.node)
 	expect(s.t, demands(s.judge(), s.plan))
 }
 
-// A node that is killed under load again and again, at random moments, some of
-// them while it starts, keeps every promise of standard queues.
+// A node that is killed repeatedly under load, at random moments and sometimes during startup, keeps all the guarantees
+// of standard queues.
 func TestKill(t *testing.T) {
 	shareMachine(t)
 	plan := planKills(t)
@@ -70,8 +70,7 @@ func TestKill(t *testing.T) {
 	t.Logf("slowest start %v", s.slowest)
 }
 
-// kill kills the node and starts it again, which one time in five is killed, too,
-// if it takes its time.
+// kill kills and restarts the node. One time in five, it also kills the node during startup if that is slow enough.
 func (s *nodeStorm) kill() {
 	s.t.Helper()
 	kill(s.t, s.node, s.recorder)
@@ -81,8 +80,8 @@ func (s *nodeStorm) kill() {
 	s.slowest = max(s.slowest, restart(s.t, s.node))
 }
 
-// startInterrupted starts the node, kills it after the given time if it is not
-// ready by then, and reports whether it was.
+// startInterrupted starts the node, and kills it if it is not ready after the given time. It reports whether the node
+// became ready.
 func startInterrupted(t testing.TB, node *fault.Node, after time.Duration) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), after)
@@ -94,7 +93,7 @@ func startInterrupted(t testing.TB, node *fault.Node, after time.Duration) bool 
 	return err == nil
 }
 
-// standardDemands are the situations that the promises of standard queues are about.
+// standardDemands returns the coverage that a run needs in order to exercise the guarantees of standard queues.
 func standardDemands(c checker.Coverage, plan killPlan) []demand {
 	return []demand{
 		{"kills", c.Faults, plan.kills},

@@ -12,11 +12,10 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// poller is a long poll on a raw connection, which can leave in ways that an
-// HTTP client does not offer.
+// poller is a long poll on a raw TCP connection, which can disconnect in ways that an HTTP client cannot.
 type poller struct{ *net.TCPConn }
 
-// park sends a ReceiveMessage that waits 20 s.
+// park starts a ReceiveMessage long poll that waits for up to 20 s.
 func park(t *testing.T, endpoint string, q workload.Queue) poller {
 	t.Helper()
 	address := strings.TrimPrefix(endpoint, "http://")
@@ -34,7 +33,7 @@ func park(t *testing.T, endpoint string, q workload.Queue) poller {
 	return poller{conn.(*net.TCPConn)}
 }
 
-// The ways to leave.
+// departures lists the ways in which a client can disconnect from a long poll.
 var departures = []struct {
 	name  string
 	leave func(poller) error
@@ -49,9 +48,8 @@ var departures = []struct {
 	}},
 }
 
-// A message must not be handed out to a client that has left its long poll: it
-// would be hidden for a visibility timeout, and its receive count raised, for
-// nobody.
+// A message must not be delivered to a client that has disconnected from its long poll. That would needlessly hide the
+// message for a visibility timeout and increment its receive count.
 func TestClientLeavesLongPoll(t *testing.T) {
 	requireAll(t)
 	stays := []time.Duration{0, 1500 * time.Millisecond}
@@ -78,8 +76,7 @@ func TestClientLeavesLongPoll(t *testing.T) {
 	}
 }
 
-// expectAtOnce receives, and expects the one message as if nobody had been there
-// before.
+// expectAtOnce receives one message, and checks that it was never received before.
 func expectAtOnce(t *testing.T, client *workload.Client, q workload.Queue) {
 	t.Helper()
 	if m := receive(t, client, q, 1, 5*time.Second)[0]; m.Count != 1 {
@@ -87,7 +84,7 @@ func expectAtOnce(t *testing.T, client *workload.Client, q workload.Queue) {
 	}
 }
 
-// Those who left stand in line before one who stays.
+// The clients that disconnect are ahead of the remaining client in the long-poll queue.
 func TestClientsLeaveLongPollBeforeOneWhoStays(t *testing.T) {
 	requireAll(t)
 	node := startNode(t)
@@ -108,7 +105,7 @@ func TestClientsLeaveLongPollBeforeOneWhoStays(t *testing.T) {
 		}
 	}
 	send(t, client, q, "m")
-	o := succeed(t, <-got) // the client gives up before the poll would expire
+	o := succeed(t, <-got) // if no message arrives, the client times out before the poll expires
 	if len(o.Messages) != 1 || o.Messages[0].Count != 1 {
 		t.Errorf("got %+v, want one message with receive count 1", o.Messages)
 	}

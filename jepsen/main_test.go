@@ -35,7 +35,7 @@ func shareMachine(t *testing.T) {
 	}
 }
 
-// requireAll leaves a test to make test-all, where it runs in parallel with others.
+// requireAll skips a test in the quick tier, leaving it to `make test-all`, where it runs in parallel with others.
 func requireAll(t *testing.T) {
 	t.Helper()
 	testenv.RequireAll(t)
@@ -50,7 +50,7 @@ func shortened(t *testing.T) bool {
 // binary is the broker under test: HOLDFAST_BIN, or built by TestMain.
 var binary string
 
-// binaries is the folder of the programs that this run builds.
+// binaries is the directory for the binaries that this test run builds.
 var binaries string
 
 func TestMain(m *testing.M) {
@@ -71,7 +71,7 @@ func buildAndRun(m *testing.M) (code int, err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(binaries)) }()
 	var flags []string
-	if testenv.Race { // then it is the broker's races that matter
+	if testenv.Race { // build the broker with the race detector too, since its races are the ones that matter
 		flags = []string{"-race"}
 	}
 	if binary, err = testenv.Broker(binaries, flags...); err != nil {
@@ -80,14 +80,13 @@ func buildAndRun(m *testing.M) (code int, err error) {
 	return m.Run(), nil
 }
 
-// startNode runs a node with its data in a folder of the test. When the test has
-// failed, the end of the node's output is shown.
+// startNode starts a node in a temporary data directory. If the test fails, the end of its output is logged.
 func startNode(t *testing.T, flags ...string) *fault.Node {
 	t.Helper()
 	return startNodeIn(t, filepath.Join(t.TempDir(), "data"), flags...)
 }
 
-// startNodeIn is startNode with a data folder of its own.
+// startNodeIn is like startNode, but uses the given data directory.
 func startNodeIn(t *testing.T, data string, flags ...string) *fault.Node {
 	t.Helper()
 	n := newNode(t, data, flags...)
@@ -95,7 +94,7 @@ func startNodeIn(t *testing.T, data string, flags ...string) *fault.Node {
 	return n
 }
 
-// newNode is startNodeIn without the start.
+// newNode is like startNodeIn, but does not start the node.
 func newNode(t testing.TB, data string, flags ...string) *fault.Node {
 	t.Helper()
 	n := fault.NewNode(fault.Options{Binary: binary, DataDir: data, Flags: flags})
@@ -124,8 +123,7 @@ func restart(t testing.TB, n *fault.Node) time.Duration {
 	return time.Since(start)
 }
 
-// stop asks the node to stop and returns how long that took. The exit code must
-// be 0.
+// stop shuts the node down gracefully and returns how long that took. The exit code must be 0.
 func stop(t testing.TB, n *fault.Node) time.Duration {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -137,7 +135,7 @@ func stop(t testing.TB, n *fault.Node) time.Duration {
 	return time.Since(start)
 }
 
-// newClient returns a client of the node, with a history of its own.
+// newClient returns a client of the node that records to its own history.
 func newClient(t *testing.T, n *fault.Node) *workload.Client {
 	t.Helper()
 	return &workload.Client{Endpoint: n.Endpoint(), Recorder: history.NewRecorder(io.Discard), Process: 1, Timeout: timeout}
@@ -159,8 +157,7 @@ func send(t testing.TB, c *workload.Client, q workload.Queue, body string) histo
 	return succeed(t, c.Send(t.Context(), q, body, history.QueueDefault))
 }
 
-// receive receives with the queue's visibility timeout and fails the test if the
-// answer has not exactly want messages.
+// receive receives with the queue's visibility timeout, and fails the test unless it gets exactly want messages.
 func receive(t *testing.T, c *workload.Client, q workload.Queue, want int, wait time.Duration) []history.Delivery {
 	t.Helper()
 	o := succeed(t, c.Receive(t.Context(), q, 10, history.QueueDefault, wait))
@@ -178,7 +175,7 @@ func succeed(t testing.TB, o history.Operation) history.Operation {
 	return o
 }
 
-// expectExit waits until the node has ended by itself with the given code.
+// expectExit waits for the node to exit on its own, and checks the exit code.
 func expectExit(t testing.TB, n *fault.Node, want int, within time.Duration) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), within)
@@ -189,7 +186,7 @@ func expectExit(t testing.TB, n *fault.Node, want int, within time.Duration) {
 	}
 }
 
-// fullDigest is a checksum of all of a node's state.
+// fullDigest returns a checksum of the node's entire state.
 func fullDigest(t *testing.T, n *fault.Node) string {
 	t.Helper()
 	response, err := http.Get(n.Admin() + "/digest")

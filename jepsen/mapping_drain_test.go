@@ -79,7 +79,7 @@ func TestDrainersEmptyTheQueue(t *testing.T) {
 	}
 }
 
-// drainTurn is one turn of BenchmarkMappingDrain.
+// drainTurn is one measurement of one drainer in BenchmarkMappingDrain.
 type drainTurn struct {
 	t           testing.TB
 	ctx         context.Context
@@ -88,15 +88,15 @@ type drainTurn struct {
 	concurrency int
 	pollers     sync.WaitGroup
 
-	handled atomic.Int64 // messages
-	calls   atomic.Int64 // of the function
+	handled atomic.Int64 // messages handled so far
+	calls   atomic.Int64 // invocations of the Lambda function
 	gate    sync.RWMutex // while it is locked, the function does not respond
 
 	began time.Time
-	early int64 // messages that were handled before then
+	early int64 // messages handled before the measurement began
 }
 
-// measureDrain returns the messages per second from the start until the last delete.
+// measureDrain drains a backlog on a new node, and returns the messages per second up to the last delete.
 func measureDrain(t testing.TB, messages, concurrency int, start func(*drainTurn)) float64 {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -104,7 +104,7 @@ func measureDrain(t testing.TB, messages, concurrency int, start func(*drainTurn
 	function := httptest.NewServer(d)
 	defer function.Close()
 	d.node = newNode(t, t.TempDir(), "--lambda", "f="+function.URL)
-	defer os.RemoveAll(d.node.DataDir()) // now, or the turns would fill the disk
+	defer os.RemoveAll(d.node.DataDir()) // remove the data now, or successive runs would fill the disk
 	defer d.node.Kill()
 	defer d.pollers.Wait()
 	defer cancel()
@@ -129,7 +129,7 @@ func (d *drainTurn) inFlight() string {
 	return out.Attributes[string(name)]
 }
 
-// startPollers receives what an event contains. Unlike a function, the handler costs no HTTP request.
+// startPollers starts SDK pollers that fetch the same data as a Lambda event has. Their handler needs no HTTP call.
 func (d *drainTurn) startPollers() {
 	d.began = time.Now()
 	for range d.concurrency {
@@ -168,7 +168,7 @@ func (d *drainTurn) startMapping() {
 	createMapping(d.t, d.node, object{"BatchSize": drainBatchSize, "ScalingConfig": object{"MaximumConcurrency": d.concurrency}})
 }
 
-// startWarmMapping holds the calls until the mapping has reached its maximum concurrency.
+// startWarmMapping starts a mapping, and blocks its invocations until it reaches its maximum concurrency.
 func (d *drainTurn) startWarmMapping() {
 	d.gate.Lock()
 	defer d.gate.Unlock()
@@ -179,7 +179,7 @@ func (d *drainTurn) startWarmMapping() {
 
 var eventBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
-// ServeHTTP is the function. It only counts the records, without parsing them.
+// ServeHTTP implements the Lambda function. It only counts the records, without parsing them.
 func (d *drainTurn) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 	event := eventBuffers.Get().(*bytes.Buffer)
 	defer eventBuffers.Put(event)
@@ -191,7 +191,7 @@ func (d *drainTurn) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 	defer d.gate.RUnlock()
 }
 
-// newSQSClient has the SDK's defaults, except that it keeps a connection for each poller, and loses no responses.
+// newSQSClient returns a default SDK client, except that it keeps a connection per poller and loses no responses.
 func newSQSClient(n *fault.Node) *sqs.Client {
 	return sqs.New(sqs.Options{
 		BaseEndpoint: new(n.Endpoint()), Region: "us-east-1", Credentials: credentials.NewStaticCredentialsProvider("test", "test", ""),

@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// peakResident returns the most memory that the node's process has had, in bytes.
+// peakResident returns the peak resident memory of the node's process, in bytes.
 func peakResident(t *testing.T, n *fault.Node) (bytes int64) {
 	t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
@@ -37,7 +37,7 @@ func TestMappingMemoryWithAHangingFunction(t *testing.T) {
 	timeout := testenv.Size(t, 3*time.Second, 3*time.Second, 10*time.Second) // long enough to ramp up beyond the budget
 	backlog := 2 * budget
 
-	var received, held atomic.Int64 // bytes
+	var received, held atomic.Int64 // event bytes that the function has received in total, and is holding now
 	function := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		n, _ := io.Copy(io.Discard, r.Body)
 		if now := held.Add(n); now > budget {
@@ -49,7 +49,7 @@ func TestMappingMemoryWithAHangingFunction(t *testing.T) {
 	}))
 	t.Cleanup(function.Close)
 
-	// Another process fills the queue and moves the bodies to disk, so that the peak is the poller's.
+	// A separate process fills the queue and moves the bodies to disk, so the measured peak is due to the poller.
 	filler := startNode(t, "--lambda", "f="+function.URL, "--lambda-timeout", timeout.String(), "--lambda-concurrency", "1000",
 		"--test-mode", "--test-snapshot-entries", "1")
 	fillQueue(t, newSQSClient(filler), int(backlog>>20), []string{strings.Repeat("x", 1<<20)})

@@ -11,9 +11,8 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// A node that is killed while a move task runs goes on with it. The messages go to
-// and fro between two queues, at a rate or as fast as can be; there is one copy of
-// each at the end, never received and with an id of its own.
+// A node that is killed during a move task resumes the task. Messages move back and forth between two queues, with or
+// without a rate limit. In the end there must be one copy of each, never received and with a unique ID.
 func TestKillDuringMoveTasks(t *testing.T) {
 	requireAll(t)
 	kills, messages := 5, 400
@@ -47,7 +46,7 @@ func TestKillDuringMoveTasks(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Duration(random.Int64N(int64(high))))
-		if latestTask(t, c, arns[at]).Status == "RUNNING" { // after a slow restart it is done before anybody can ask
+		if latestTask(t, c, arns[at]).Status == "RUNNING" { // after a slow restart, the task may have finished already
 			interrupted++
 		}
 		kill(t, node, c.Recorder)
@@ -62,7 +61,7 @@ func TestKillDuringMoveTasks(t *testing.T) {
 	oneCopyEach(t, c, queues[at], queues[1-at], messages)
 }
 
-// latestTask is the latest task of a source.
+// latestTask returns the most recent move task of a source queue.
 func latestTask(t *testing.T, c *workload.Client, source string) workload.MoveTask {
 	t.Helper()
 	tasks, err := c.MoveTasks(t.Context(), source)
@@ -89,7 +88,7 @@ func awaitMoveTask(t *testing.T, c *workload.Client, source string, messages int
 	}
 }
 
-// oneCopyEach checks that every message is in the one queue, and none in the other.
+// oneCopyEach checks that one queue (full) has exactly one copy of every message, and the other (empty) has none.
 func oneCopyEach(t *testing.T, c *workload.Client, full, empty workload.Queue, messages int) {
 	t.Helper()
 	receive(t, c, empty, 0, 0)

@@ -16,9 +16,9 @@ import (
 
 const versionDeclaration = "const StateVersion = "
 
-// nextVersion turns this program into one of the next state version, by the rules of
-// docs/extending.md. It has a new field, the setting "tally"; a changed apply, by which sends
-// count in it; and a new kind, which resets it.
+// nextVersion lists source edits that give the current binary the next state version, following docs/extending.md. They
+// add a field (the setting "tally"), change how sends are applied so that they increment it, and add a command kind
+// that resets it.
 var nextVersion = []struct{ file, after, insert string }{
 	{"raftfsm/version.go", versionDeclaration, "1 + "},
 	{"raftfsm/settings.go", "type Settings struct {\n", "Tally int\n"},
@@ -48,7 +48,7 @@ var nextVersion = []struct{ file, after, insert string }{
 		})`},
 }
 
-// presentVersion is the newest state version that this program knows.
+// presentVersion returns the newest state version that the current source supports.
 func presentVersion(t *testing.T) int {
 	t.Helper()
 	source, err := os.ReadFile("../raftfsm/version.go")
@@ -58,7 +58,7 @@ func presentVersion(t *testing.T) int {
 	return version
 }
 
-// nextVersionBinary builds the broker of nextVersion.
+// nextVersionBinary builds the broker with the edits in nextVersion applied.
 func nextVersionBinary(t *testing.T) (executable string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -84,7 +84,7 @@ func nextVersionBinary(t *testing.T) (executable string) {
 	return executable
 }
 
-// tally is the new field, as a node of the next version has it.
+// tally returns the "tally" setting from a node that runs the next-version binary.
 func tally(t *testing.T, n *fault.Node) int {
 	t.Helper()
 	_, said := command(t, n, "settings", "get", "tally", "--stale")
@@ -93,7 +93,7 @@ func tally(t *testing.T, n *fault.Node) int {
 	return count
 }
 
-// resetTally asks a node of the next version to propose the new kind.
+// resetTally asks a node that runs the next-version binary to propose the ResetTally command.
 func resetTally(t *testing.T, n *fault.Node) response {
 	t.Helper()
 	a, err := caller{n.Admin() + "/reset-tally", http.DefaultClient}.do(request{})

@@ -12,8 +12,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// newNodes returns a node that is alone, or three members, for what holds of both. They
-// have yet to be started.
+// newNodes returns a standalone node or three cluster members, not yet started, for tests that apply to both.
 func newNodes(t testing.TB, size int, flags ...string) []*fault.Node {
 	t.Helper()
 	if size == 1 {
@@ -22,7 +21,7 @@ func newNodes(t testing.TB, size int, flags ...string) []*fault.Node {
 	return newTrio(t, fault.ClusterOptions{Flags: flags}).Nodes()
 }
 
-// launchAs starts nodes with a program, and does not wait until they are ready.
+// launchAs starts nodes with the given binary, without waiting until they are ready.
 func launchAs(t testing.TB, executable string, nodes ...*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
@@ -31,7 +30,7 @@ func launchAs(t testing.TB, executable string, nodes ...*fault.Node) {
 	}
 }
 
-// startAs starts nodes with a program, and waits until they are ready.
+// startAs starts nodes with the given binary, and waits until they are ready.
 func startAs(t testing.TB, executable string, nodes ...*fault.Node) {
 	t.Helper()
 	launchAs(t, executable, nodes...)
@@ -40,8 +39,7 @@ func startAs(t testing.TB, executable string, nodes ...*fault.Node) {
 	}
 }
 
-// expectEndAs starts a node with a program, which must end with that code and have said
-// these words.
+// expectEndAs starts a node with the given binary. The node must log words and exit with code.
 func expectEndAs(t *testing.T, executable string, n *fault.Node, code int, words string) {
 	t.Helper()
 	n.SetBinary(executable)
@@ -52,7 +50,7 @@ func expectEndAs(t *testing.T, executable string, n *fault.Node, code int, words
 	awaitSaid(t, n, words)
 }
 
-// killAll kills nodes, none of which may have ended by itself.
+// killAll kills the nodes, and fails the test if any has already exited.
 func killAll(t testing.TB, nodes ...*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
@@ -63,7 +61,7 @@ func killAll(t testing.TB, nodes ...*fault.Node) {
 	}
 }
 
-// status is what a node says of itself.
+// status returns the status that the node reports.
 func status(t testing.TB, n *fault.Node) fault.Status {
 	t.Helper()
 	s, err := n.Status(t.Context())
@@ -71,7 +69,7 @@ func status(t testing.TB, n *fault.Node) fault.Status {
 	return s
 }
 
-// lastApplied is the highest index that one of the nodes has applied.
+// lastApplied returns the highest log index that any of the nodes has applied.
 func lastApplied(t testing.TB, nodes ...*fault.Node) (index uint64) {
 	t.Helper()
 	for _, n := range nodes {
@@ -80,13 +78,13 @@ func lastApplied(t testing.TB, nodes ...*fault.Node) (index uint64) {
 	return index
 }
 
-// haveSnapshots reports whether each node has a snapshot that includes an entry.
+// haveSnapshots reports whether every node has a snapshot that covers the log index.
 func haveSnapshots(t testing.TB, index uint64, nodes ...*fault.Node) bool {
 	t.Helper()
 	return !slices.ContainsFunc(nodes, func(n *fault.Node) bool { return status(t, n).Groups[0].Snapshot < index })
 }
 
-// awaitEqualStates waits until nodes without load have the same state, to the last bit.
+// awaitEqualStates waits until the nodes, which must be idle, have identical state digests.
 func awaitEqualStates(t *testing.T, nodes ...*fault.Node) {
 	t.Helper()
 	awaitTrue(t, "one state on all nodes", func() bool {
@@ -95,13 +93,13 @@ func awaitEqualStates(t *testing.T, nodes ...*fault.Node) {
 	})
 }
 
-// awaitSaid waits until the log of a node has these words.
+// awaitSaid waits until the node's log output contains words.
 func awaitSaid(t testing.TB, n *fault.Node, words string) {
 	t.Helper()
 	awaitTrue(t, "a line of the log with "+words, func() bool { return strings.Contains(n.Output(), words) })
 }
 
-// awaitReason waits until a node is not ready for a reason with these words.
+// awaitReason waits until the node reports that it is not ready, with a reason that contains words.
 func awaitReason(t testing.TB, n *fault.Node, words string) {
 	t.Helper()
 	awaitTrue(t, "a reason with "+words, func() bool {

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// What changes nothing is no entry of the log: questions, malformed requests, and
-// requests to queues and topics that are not there.
+// Requests that change nothing must not add log entries: reads, malformed requests, and requests for queues and topics
+// that do not exist.
 func TestReadsStayOffTheLog(t *testing.T)        { testReadsStayOffTheLog(t, 1) }
 func TestClusterReadsStayOffTheLog(t *testing.T) { testReadsStayOffTheLog(t, 3) }
 
@@ -47,10 +47,10 @@ func testReadsStayOffTheLog(t *testing.T, size int) {
 		inParallel(t, times, func(i int) error { return callers[i%size].refused(r, "exist") })
 	}
 
-	prepare(createRequest("last", object{})) // shows that the dump reaches the end
+	prepare(createRequest("last", object{})) // a marker entry, to prove that the dump reaches the end of the log
 	awaitEqualStates(t, nodes...)
 	allowed := []string{"Pulse", "OpenSession"}
-	if status(t, nodes[0]).Term != term { // an election on a busy machine
+	if status(t, nodes[0]).Term != term { // a busy machine caused an election
 		allowed = append(allowed, "Noop", "Barrier")
 	}
 	killAll(t, nodes...)
@@ -58,7 +58,7 @@ func testReadsStayOffTheLog(t *testing.T, size int) {
 		kinds := loggedKinds(t, binary, n, before)
 		t.Logf("new in the log of n%d: %v", i+1, kinds)
 		for _, kind := range allowed {
-			if kinds[kind] < times { // not one for each request
+			if kinds[kind] < times { // tolerated if there is less than one entry per request
 				delete(kinds, kind)
 			}
 		}
@@ -68,7 +68,7 @@ func testReadsStayOffTheLog(t *testing.T, size int) {
 	}
 }
 
-// malformedRequests are wrong whatever the state is. Queue q and topic t exist.
+// malformedRequests returns requests that are invalid in any state. They assume that queue q and topic t exist.
 func malformedRequests() []request {
 	subscribeWith := func(name, value string) request {
 		return snsRequest("Subscribe", "TopicArn", topicARN+"t", "Protocol", "sqs", "Endpoint", queueARN+"q",
@@ -103,7 +103,7 @@ func malformedRequests() []request {
 	}
 }
 
-// requestsToNothing name a queue or a topic that is not there.
+// requestsToNothing returns requests for queues and topics that do not exist.
 func requestsToNothing(handle string) []request {
 	const name, topic = "missing", topicARN + "missing"
 	return slices.Concat(queueReads(name), topicReads(name), []request{

@@ -16,12 +16,12 @@ import (
 
 var recordCommit = flag.String("record", "", "record the data folders and answers of this `commit` in "+releasesDir)
 
-// recordingTime is what the clocks show while a release is recorded. Cluster time never
-// goes back, so whoever opens the folders before that day goes on at the moment when they
-// were written: no lease, delay or retention has run out, and no clock has to be set.
+// recordingTime is the wall clock time while a release is recorded. Cluster time never goes backwards, so a node that
+// opens the data directories before that date resumes from the moment they were written. No visibility timeout, delay
+// or retention period has expired, and no clock has to be set.
 var recordingTime = time.Date(2100, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// TestRecordRelease is the recorder behind `make record`.
+// TestRecordRelease implements `make record`, which saves a release's data directories and responses.
 func TestRecordRelease(t *testing.T) {
 	if *recordCommit == "" {
 		testenv.LeaveTo(t, "record")
@@ -29,7 +29,7 @@ func TestRecordRelease(t *testing.T) {
 	executable := releasedBinary(t, *recordCommit)
 	recordings := []*recording{{Nodes: 1}, {Nodes: 3}}
 	if !predates(*recordCommit, version5Release) {
-		recordings = append(recordings, &recording{Nodes: 1, MasterKey: fault.NewMasterKey()}) // three would take 2.7 MB
+		recordings = append(recordings, &recording{Nodes: 1, MasterKey: fault.NewMasterKey()}) // only one encrypted node, because three would take 2.7 MB
 	}
 	for _, r := range recordings {
 		r.Commit = *recordCommit
@@ -38,7 +38,7 @@ func TestRecordRelease(t *testing.T) {
 			r.writeDirs(t, executable)
 			r.writeResponses(t, executable)
 
-			// What is asked of later programs, the release itself must do.
+			// The release itself must pass the checks that later binaries have to pass.
 			stored := &recording{}
 			readJSON(t, r.path(".json"), stored)
 			nodes := stored.unpack(t)
@@ -49,8 +49,8 @@ func TestRecordRelease(t *testing.T) {
 	}
 }
 
-// writeDirs has the program store everything twice, in a snapshot and in the log
-// behind it, and kills it. The log of members goes on past a comparison of digests.
+// writeDirs makes the binary store everything twice, once in a snapshot and once in the log after it, and then kills
+// the nodes. In a cluster, the log continues past a digest comparison.
 func (r *recording) writeDirs(t *testing.T, executable string) {
 	snapshotEntries := "500"
 	if r.Nodes > 1 {
@@ -73,7 +73,7 @@ func (r *recording) writeDirs(t *testing.T, executable string) {
 	s.refuseUntil(func() bool { return r.Nodes == 1 || len(status(t, nodes[0]).Groups[0].Digests) > 0 })
 	tail := lastApplied(t, nodes...) + 1
 	s.store("tail")
-	for _, e := range r.Questions { // entries of the log in format 1
+	for _, e := range r.Questions { // in format 1, reads are log entries too
 		lastingResponse(t, s.next(), e.Request)
 	}
 	for i, m := range r.Moves {
@@ -100,7 +100,7 @@ func writeZip(t *testing.T, path, dir string) {
 	testenv.Must(t, os.WriteFile(path, packed.Bytes(), 0o644))
 }
 
-// setClocks sets the wall clocks forward, and waits until cluster time follows.
+// setClocks sets the nodes' wall clocks forward, and waits until cluster time catches up.
 func setClocks(t *testing.T, to time.Time, nodes ...*fault.Node) {
 	ahead := time.Until(to)
 	for _, n := range nodes {
@@ -111,7 +111,7 @@ func setClocks(t *testing.T, to time.Time, nodes ...*fault.Node) {
 	}
 }
 
-// writeResponses starts the program on the recorded folders, and keeps what it says.
+// writeResponses starts the binary on the recorded data directories, and records its responses.
 func (r *recording) writeResponses(t *testing.T, executable string) {
 	nodes := r.unpack(t)
 	for _, n := range nodes {

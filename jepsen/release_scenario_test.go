@@ -10,11 +10,11 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// scenario has a release store some of all that it can, and notes in the recording which
-// requests will show it. Recordings carry their requests, so it may grow with the product.
+// scenario makes a release store an example of every kind of data, and adds the requests that reveal the data to the
+// recording. Each recording contains its own requests, so the scenario can grow with the product.
 type scenario struct {
 	t          *testing.T
-	executable string // the release
+	executable string // path of the release's binary
 	recording  *recording
 	nodes      []*fault.Node
 	callers    []caller
@@ -23,10 +23,10 @@ type scenario struct {
 
 const (
 	recordedVisibility = 3600 // seconds; longer than any test
-	recordedMoves      = 300  // messages of a task that moves one a second
+	recordedMoves      = 300  // messages in the move task, which moves one per second
 )
 
-// store stores one of everything, under names that begin with prefix.
+// store creates an example of every kind of resource, with names that begin with prefix.
 func (s *scenario) store(prefix string) {
 	s.settings()
 	s.standardQueue(prefix + "-standard")
@@ -53,7 +53,7 @@ func (s *scenario) store(prefix string) {
 	s.ask(accountReads()...)
 }
 
-// settings changes one, and adds a signing key.
+// settings changes a cluster setting and an SMS attribute, and adds a signing key.
 func (s *scenario) settings() {
 	s.operate("settings", "set", "delete-wait", "15m")
 	response, err := http.Post(s.nodes[0].Admin()+"/signing-keys", "application/json", strings.NewReader("{}"))
@@ -65,7 +65,7 @@ func (s *scenario) settings() {
 	s.call(snsRequest("SetSMSAttributes", "attributes.entry.1.key", "DefaultSMSType", "attributes.entry.1.value", "Transactional"))
 }
 
-// standardQueue has tags, a policy, and messages that are visible, in flight and delayed.
+// standardQueue creates a queue with tags, a policy, and visible, in-flight and delayed messages.
 func (s *scenario) standardQueue(q string) {
 	s.queue(q, object{"VisibilityTimeout": "77", "MaximumMessageSize": "4096"})
 	s.call(queueRequest("SetQueueAttributes", q, "Attributes", object{"MessageRetentionPeriod": "86400"}))
@@ -92,8 +92,8 @@ func (s *scenario) standardQueue(q string) {
 	)
 }
 
-// fifoQueue has a group that is locked and one that is free, deduplication ids, and an
-// attempt to receive that can be repeated.
+// fifoQueue creates a FIFO queue with a locked and an unlocked message group, deduplication IDs, and a receive attempt
+// that can be retried.
 func (s *scenario) fifoQueue(q string) {
 	s.queue(q, object{"FifoQueue": "true"})
 	message := func(group, id string) request {
@@ -110,7 +110,7 @@ func (s *scenario) fifoQueue(q string) {
 	)
 }
 
-// deadLetters has a message that was received too often.
+// deadLetters creates a queue with a dead-letter queue, and a message that exceeds maxReceiveCount.
 func (s *scenario) deadLetters(source, dead string) {
 	s.queue(dead, object{"RedriveAllowPolicy": `{"redrivePermission":"allowAll"}`})
 	s.queue(source, redriveTo(dead))
@@ -120,7 +120,7 @@ func (s *scenario) deadLetters(source, dead string) {
 	s.later(receiveRequest(source), receiveRequest(dead))
 }
 
-// removals has a queue that was purged, and a name that is not free yet.
+// removals purges one queue, and deletes another whose name cannot be reused yet.
 func (s *scenario) removals(purged, deleted string) {
 	s.queue(purged, object{})
 	s.call(sendRequest(purged, "purged"))
@@ -136,7 +136,7 @@ func (s *scenario) removals(purged, deleted string) {
 const protectionPolicy = `{"Name":"p","Version":"2021-06-01","Statement":[{"DataDirection":"Inbound","Principal":["*"],` +
 	`"DataIdentifier":["arn:aws:dataprotection::aws:data-identifier/CreditCardNumber"],"Operation":{"Deny":{}}}]}`
 
-// topic has tags, policies, a subscription with signed messages and one with a filter.
+// topic creates a topic with tags, policies, a subscription with signed messages, and one with a filter.
 func (s *scenario) topic(name string) {
 	arn := topicARN + name
 	s.call(snsRequest("CreateTopic", "Name", name))
@@ -163,7 +163,7 @@ func (s *scenario) topic(name string) {
 	s.later(again...)
 }
 
-// fifoTopic knows a deduplication id.
+// fifoTopic creates a FIFO topic that has stored a deduplication ID.
 func (s *scenario) fifoTopic(name string) {
 	s.call(snsRequest("CreateTopic", "Name", name, "Attributes.entry.1.key", "FifoTopic", "Attributes.entry.1.value", "true"))
 	s.ask(topicReads(name)...)
@@ -173,8 +173,8 @@ func (s *scenario) fifoTopic(name string) {
 	s.later(publish, receiveRequest(name))
 }
 
-// endpoint has a delivery that waits. It is paused, so that nobody who opens the folders
-// calls a port of the recorder.
+// endpoint creates an HTTP subscription with a pending delivery. The subscription is paused, so that a node that later
+// opens the data directories does not call the port used during recording.
 func (s *scenario) endpoint(topic string) {
 	hook := startWebhook(s.t, func(http.ResponseWriter, *http.Request, envelope) { s.t.Error("a paused endpoint was called") })
 	hook.subscribe(s.t, s.next(), topic, "/", object{"numRetries": 5, "minDelayTarget": 20, "maxDelayTarget": 20})
@@ -185,7 +185,7 @@ func (s *scenario) endpoint(topic string) {
 	s.list("topic", "jobs", arn, "--json")
 }
 
-// archive has a message that only its topic keeps.
+// archive creates a topic with a message that exists only in its archive.
 func (s *scenario) archive(topic string) {
 	s.call(snsRequest("CreateTopic", "Name", topic, "Attributes.entry.1.key", "FifoTopic", "Attributes.entry.1.value", "true",
 		"Attributes.entry.2.key", "ArchivePolicy", "Attributes.entry.2.value", `{"MessageRetentionPeriod":1}`))
@@ -194,7 +194,7 @@ func (s *scenario) archive(topic string) {
 	s.list("topic", "archives", "--json")
 }
 
-// identities has a user with a policy and a key, and a token.
+// identities creates a user with a policy and an access key, and a token.
 func (s *scenario) identities(user string) {
 	s.operate("user", "add", user, "--policy", "AmazonSQSFullAccess", "--key")
 	s.operate("token", "add", "--scope", "read", "--ttl", "90d")
@@ -202,7 +202,7 @@ func (s *scenario) identities(user string) {
 	s.list("token", "list", "--json")
 }
 
-// retriedSend has a send whose retry is still within the window.
+// retriedSend sends a message, and records a retry that is still within the send retry window.
 func (s *scenario) retriedSend(q string) {
 	s.operate("settings", "set", "send-retry-window", "1h")
 	s.queue(q, object{})
@@ -213,7 +213,7 @@ func (s *scenario) retriedSend(q string) {
 	s.later(send, receiveRequest(q))
 }
 
-// moveTask has a task in its middle. The counts of its queues are not asked for.
+// moveTask leaves a move task in progress. The message counts of its queues are not recorded.
 func (s *scenario) moveTask(from, to string) {
 	s.call(createRequest(from, object{}))
 	s.call(createRequest(to, redriveTo(from)))
@@ -233,8 +233,8 @@ func (s *scenario) moveTask(from, to string) {
 	s.recording.Moves = append(s.recording.Moves, move)
 }
 
-// refuse has the state refuse a command of each node: about a queue, a topic and a
-// message. A session keeps that outcome until its node's next command.
+// refuse sends each node a command that the state machine rejects: one each for a queue, a topic and a message. A
+// node's session keeps that outcome until the node's next command.
 func (s *scenario) refuse() {
 	const q = "snapshot-standard"
 	on := func(i int) caller { return s.callers[i%len(s.callers)] }
@@ -243,14 +243,14 @@ func (s *scenario) refuse() {
 	testenv.Must(s.t, on(2).refused(sendRequest("snapshot.fifo", "without an id", "MessageGroupId", "g"), "ContentBasedDeduplication"))
 }
 
-// refuseUntil fills the log with refusals, so that a snapshot finds some in the sessions.
+// refuseUntil fills the log with rejected commands, so that a snapshot captures errors in the sessions.
 func (s *scenario) refuseUntil(enough func() bool) {
 	for !enough() {
 		s.refuse()
 	}
 }
 
-// queue creates a queue, about which all questions will be asked.
+// queue creates a queue, and adds all the read requests for it to the recording.
 func (s *scenario) queue(name string, attributes object) {
 	s.call(createRequest(name, attributes))
 	s.ask(queueReads(name)...)
@@ -264,12 +264,12 @@ func (s *scenario) subscribe(topic, queue string, attributes object) string {
 	return arn
 }
 
-// take receives for so many seconds, and returns the first handle, if there is one.
+// take receives with a visibility timeout in seconds, and returns the first receipt handle, if any.
 func (s *scenario) take(q string, seconds int) string {
 	return between(s.call(receiveRequest(q, "VisibilityTimeout", seconds)), `"ReceiptHandle":"`, `"`)
 }
 
-// call makes a request now.
+// call sends a request immediately, without adding it to the recording.
 func (s *scenario) call(r request) []byte {
 	s.t.Helper()
 	body, err := s.next().call(r)
@@ -277,7 +277,7 @@ func (s *scenario) call(r request) []byte {
 	return body
 }
 
-// operate runs a command of operators now.
+// operate runs an admin CLI command immediately, without adding it to the recording.
 func (s *scenario) operate(args ...string) {
 	s.t.Helper()
 	if code, said := command(s.t, s.nodes[0], args...); code != 0 {
@@ -285,25 +285,25 @@ func (s *scenario) operate(args ...string) {
 	}
 }
 
-// next is the node whose turn it is: each has a session of its own.
+// next returns the next node's caller, round-robin, so that every node's session is used.
 func (s *scenario) next() caller {
 	s.turn++
 	return s.callers[s.turn%len(s.callers)]
 }
 
-// ask adds to the questions of the recording.
+// ask adds read-only requests to the recording.
 func (s *scenario) ask(requests ...request) {
 	for _, r := range requests {
 		s.recording.Questions = append(s.recording.Questions, exchange{Request: r})
 	}
 }
 
-// list adds to the listings of the recording.
+// list adds a CLI command to the recording, whose output later binaries must reproduce.
 func (s *scenario) list(command ...string) {
 	s.recording.Listings = append(s.recording.Listings, listing{Command: command})
 }
 
-// later adds to the sequel of the recording.
+// later adds state-changing requests to the recording. They are replayed after the reads.
 func (s *scenario) later(requests ...request) {
 	for _, r := range requests {
 		s.recording.Sequel = append(s.recording.Sequel, exchange{Request: r})
@@ -314,8 +314,8 @@ func redriveTo(dead string) object {
 	return object{"RedrivePolicy": fmt.Sprintf(`{"deadLetterTargetArn":%q,"maxReceiveCount":1}`, queueARN+dead)}
 }
 
-// receiveRequest asks for all that is stored of messages; not for the time of the first
-// receive, which may be this one.
+// receiveRequest builds a ReceiveMessage request for all stored attributes except the time of the first receive, which
+// this request itself may set.
 func receiveRequest(q string, parameters ...any) request {
 	stored := []string{
 		"SenderId", "SentTimestamp", "ApproximateReceiveCount", "SequenceNumber", "MessageGroupId", "MessageDeduplicationId",

@@ -15,20 +15,20 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// recordedFunction is the only function of a recording. All calls of it are paused or disabled, so
-// that a node that opens the directories does not call the recorder's port.
+// recordedFunction is the only Lambda function in a recording. Everything that invokes it is paused or disabled, so
+// that a node that later opens the data directories does not call the port used during recording.
 const recordedFunction = "handler"
 
 const mappingsPath = "/2015-03-31/event-source-mappings"
 
-// pendingCall is a call of recordedFunction that follows a command or a request.
+// pendingCall is an invocation of recordedFunction that a CLI command or an API request triggers.
 type pendingCall struct {
 	Command []string `json:"command,omitempty"`
 	Request *request `json:"request,omitempty"`
-	Text    string   `json:"text"` // in the payload of this call, and of no other
+	Text    string   `json:"text"` // text that appears only in this invocation's payload
 }
 
-// expectCalls points recordedFunction to a new server, and triggers one call after the other.
+// expectCalls points recordedFunction to a new server, then triggers and checks each call in order.
 func expectCalls(t *testing.T, n *fault.Node, calls []pendingCall) {
 	t.Helper()
 	if len(calls) == 0 {
@@ -73,7 +73,7 @@ func serveFunction(t *testing.T, n *fault.Node, handle func(payload string) int)
 	runOK(t, "settings", "set", "lambda", recordedFunction+"="+server.URL, "--admin", n.Admin())
 }
 
-// services stores what state version 5 added.
+// services creates the kinds of resources that state version 5 added.
 func (s *scenario) services(prefix string) {
 	serveFunction(s.t, s.nodes[0], func(payload string) int {
 		if strings.Contains(payload, "rejected") {
@@ -98,7 +98,7 @@ func (s *scenario) parkedGroup(q string) {
 	s.later(receiveRequest(q))
 }
 
-// mappings has an enabled mapping with a filter, and a disabled one whose queue has a message.
+// mappings creates an enabled mapping with a filter, and a disabled mapping whose queue has a message.
 func (s *scenario) mappings(enabled, disabled string) {
 	create := func(q, state string, input object) (path string) {
 		s.queue(q, object{})
@@ -121,7 +121,7 @@ func (s *scenario) mappings(enabled, disabled string) {
 	)
 }
 
-// alarm is in ALARM and has notified a topic. It ignores that its metric has no data, so it stays there.
+// alarm creates an alarm that is in ALARM and has notified a topic. It ignores missing data, so it stays in ALARM.
 func (s *scenario) alarm(name string) {
 	s.call(snsRequest("CreateTopic", "Name", name))
 	s.subscribe(name, name, object{})
@@ -141,7 +141,7 @@ func (s *scenario) alarm(name string) {
 	s.later(receiveRequest(name))
 }
 
-// metricHistory has a custom metric in each node's history file, which takes up to a minute.
+// metricHistory puts a custom metric, and waits up to a minute until each node has saved its history file.
 func (s *scenario) metricHistory() {
 	s.call(cloudWatchRequest("PutMetricData", object{"Namespace": "Shop", "MetricData": []object{
 		{"MetricName": "Orders", "Unit": "Count", "Values": []int{2, 40}, "Dimensions": []object{{"Name": "Store", "Value": "main"}}},
@@ -163,8 +163,8 @@ func (s *scenario) metricHistory() {
 	s.recording.Metrics = append(s.recording.Metrics, exchange{Request: read})
 }
 
-// bus has delivered an event with each kind of input, through another bus, and to a dead-letter queue.
-// It also has a disabled rule, and the default bus has a scheduled one.
+// bus creates an event bus that has delivered an event with each kind of input, through another bus, and to a
+// dead-letter queue. It also adds a disabled rule, and a scheduled rule on the default bus.
 func (s *scenario) bus(name string) {
 	next, q, dead := name+"-next", name+"-delivered", name+"-dead"
 	s.queue(q, object{})
@@ -188,7 +188,7 @@ func (s *scenario) bus(name string) {
 	s.later(receiveRequest(q), receiveRequest(dead))
 }
 
-// functionTargets has a rule with a pending delivery, and one with a dead letter.
+// functionTargets creates two rules that target the function: one with a pending delivery, one with a dead letter.
 func (s *scenario) functionTargets(bus string) {
 	s.queue(bus, object{})
 	s.createBus(bus)
@@ -210,7 +210,7 @@ func (s *scenario) functionTargets(bus string) {
 	)
 }
 
-// schedules has a group whose schedules are not due yet, have fired, have a dead letter and have a pending delivery.
+// schedules creates a group of schedules in each state: not yet due, fired, dead-lettered and pending delivery.
 func (s *scenario) schedules(group string) {
 	fired, dead := group+"-fired", group+"-dead"
 	s.queue(fired, object{})
@@ -256,7 +256,7 @@ func (s *scenario) rule(bus, name string, rule object, targets ...object) {
 	)
 }
 
-// targetID waits until a command of the release lists a target ID, and returns the first.
+// targetID runs a CLI command of the release until it prints a target ID, and returns the first ID.
 func (s *scenario) targetID(args ...string) (id string) {
 	awaitTrue(s.t, "a target ID", func() bool {
 		_, output := execute(s.t, s.executable, append(slices.Clone(args), "--admin", s.nodes[0].Admin())...)

@@ -16,10 +16,10 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// releasesDir has a folder of recordings for each release, named after its commit.
+// releasesDir has a directory of recordings for each release, named after the release's commit.
 const releasesDir = "testdata/releases"
 
-// The releases of the state versions that roll.
+// The release commit of each state version that supports rolling upgrades.
 const (
 	version2Release = "0683d0b"
 	version3Release = "bd3fd29"
@@ -27,7 +27,7 @@ const (
 	version5Release = "4d6188c2"
 )
 
-// predates reports whether a commit is one of the releases before the given one. Any other commit is newer than all.
+// predates reports whether commit is a known release older than release. Unknown commits count as newest.
 func predates(commit, release string) bool {
 	releases := []string{format1Release, version2Release, version3Release, version4Release, version5Release}
 	return slices.Contains(releases[:slices.Index(releases, release)], commit)
@@ -36,8 +36,7 @@ func predates(commit, release string) bool {
 // buildingRelease keeps parallel tests from running a binary that is half written.
 var buildingRelease sync.Mutex
 
-// releasedBinary builds the broker of a commit, once in a run. It skips the test where
-// the sources have come without their history.
+// releasedBinary builds the broker at a commit, once per test run. It skips the test if there is no Git history.
 func releasedBinary(t *testing.T, commit string) string {
 	t.Helper()
 	buildingRelease.Lock()
@@ -51,8 +50,8 @@ func releasedBinary(t *testing.T, commit string) string {
 		t.Skipf("needs commit %s of the git history: %v: %s", commit, err, said)
 	}
 	testenv.Must(t, os.CopyFS(sources, openZip(t, archive)))
-	// With -trimpath the build cache serves, although the sources lie elsewhere each time.
-	// Without cgo it shares that of make build.
+	// -trimpath allows build cache hits even though the source directory differs each time. Disabling cgo shares the
+	// cache with `make build`.
 	if code, said := execute(t, "env", "CGO_ENABLED=0", "go", "build", "-C", sources, "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", executable, "./cmd/holdfast"); code != 0 {
 		t.Fatalf("build %s:\n%s", commit, said)
 	}
@@ -67,21 +66,21 @@ func openZip(t *testing.T, path string) fs.FS {
 	return archive
 }
 
-// recording is what a release said of the data folders that it had written.
+// recording holds the responses that a release gave for the data directories that it wrote.
 type recording struct {
 	Commit    string           `json:"commit"`
 	Nodes     int              `json:"nodes"`
-	MasterKey string           `json:"master_key,omitempty"` // of encrypted directories
-	Logs      []map[string]int `json:"logs"`                 // of each node: how many commands of each kind
-	Questions []exchange       `json:"questions"`            // they change nothing
-	Sequel    []exchange       `json:"sequel"`               // commands that bring out what no question shows
-	Listings  []listing        `json:"listings,omitempty"`   // of what only operators see
+	MasterKey string           `json:"master_key,omitempty"` // set if the data directories are encrypted
+	Logs      []map[string]int `json:"logs"`                 // for each node, the number of logged commands by kind
+	Questions []exchange       `json:"questions"`            // read-only requests
+	Sequel    []exchange       `json:"sequel"`               // writes that reveal state that no read shows
+	Listings  []listing        `json:"listings,omitempty"`   // CLI output, for state that only operators see
 	Moves     []recordedMove   `json:"moves"`
 	Metrics   []exchange       `json:"metrics,omitempty"` // reads of the metric history, which a recovery discards
 	Calls     []pendingCall    `json:"calls,omitempty"`
 }
 
-// exchange is a request, and what the release answered.
+// exchange is a request and the release's response to it.
 type exchange struct {
 	Request request  `json:"request"`
 	Answer  response `json:"answer"`
@@ -93,16 +92,16 @@ type listing struct {
 	Output  string   `json:"output"`
 }
 
-// recordedMove is a move task that is under way. Its messages are the numbers from 0 on.
+// recordedMove is a move task in progress. Its message bodies are consecutive numbers starting at 0.
 type recordedMove struct {
 	Handle   string `json:"handle"`
 	From     string `json:"from"`
 	To       string `json:"to"`
 	Messages int    `json:"messages"`
-	Moved    int    `json:"moved"` // at least
+	Moved    int    `json:"moved"` // lower bound on the messages moved so far
 }
 
-// path is that of the recording (.json), or of its folders (.zip).
+// path returns the path of the recording (".json") or of its data directories (".zip").
 func (r *recording) path(extension string) string {
 	if r.MasterKey != "" {
 		extension = "-encrypted" + extension
@@ -148,7 +147,7 @@ func readRecording(t *testing.T, commit string, size int) *recording {
 	return r
 }
 
-// unpack returns nodes on the recorded folders. They have yet to be started.
+// unpack extracts the recorded data directories and returns nodes for them, not yet started.
 func (r *recording) unpack(t *testing.T, flags ...string) []*fault.Node {
 	t.Helper()
 	nodes, directories := newNodes(t, r.Nodes, append(r.keyFlags(t), flags...)...), openZip(t, r.path(".zip"))
@@ -160,11 +159,11 @@ func (r *recording) unpack(t *testing.T, flags ...string) []*fault.Node {
 	return nodes
 }
 
-// fleeting finds what differs between two right answers to a request. A MessageId in XML
-// is that of a new publish.
+// fleeting matches the values that may differ between two correct responses to the same request. In XML responses, a
+// MessageId belongs to a new publish, so it differs too.
 var fleeting = regexp.MustCompile(`(<RequestId>|<MessageId>|"ReceiptHandle":"|"ApproximateNumberOfMessagesMoved":)[^<",}]+`)
 
-// lastingResponse is the answer to a request without what is fleeting.
+// lastingResponse sends a request, and returns the response with the values that vary replaced by 0.
 func lastingResponse(t *testing.T, b caller, r request) response {
 	t.Helper()
 	a, err := b.do(r)
@@ -173,7 +172,7 @@ func lastingResponse(t *testing.T, b caller, r request) response {
 	return a
 }
 
-// replay makes the requests, through the nodes in turn, and wants the recorded answers.
+// replay sends the recorded requests round-robin to the nodes, and expects the recorded responses.
 func replay(t *testing.T, exchanges []exchange, nodes ...*fault.Node) {
 	t.Helper()
 	callers := callersOf(nodes...)
@@ -184,7 +183,7 @@ func replay(t *testing.T, exchanges []exchange, nodes ...*fault.Node) {
 	}
 }
 
-// expectResponses asks each node all questions.
+// expectResponses replays all recorded reads and CLI listings on each node.
 func (r *recording) expectResponses(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
@@ -204,7 +203,7 @@ func (r *recording) expectMetricHistory(t *testing.T, nodes []*fault.Node) {
 	}
 }
 
-// expectWhole checks that the nodes have all that was recorded, and uses it up.
+// expectWhole checks that the nodes have all the recorded data. The check consumes the data, so it works only once.
 func (r *recording) expectWhole(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
 	r.expectResponses(t, nodes)
@@ -216,7 +215,7 @@ func (r *recording) expectWhole(t *testing.T, nodes []*fault.Node) {
 	awaitEqualStates(t, nodes...)
 }
 
-// expectGoesOn sees the task move on, cancels it, and finds each message once.
+// expectGoesOn waits for the move task to make progress, cancels it, and checks that each message exists once.
 func (m recordedMove) expectGoesOn(t *testing.T, n *fault.Node) {
 	t.Helper()
 	client, b := newClient(t, n), callersOf(n)[0]

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// accountReads name no queue and no topic. With the three lists below they are all
-// questions that the state answers.
+// accountReads returns the reads that name no queue or topic. Together with the three lists below, they cover all reads
+// that the state machine serves.
 func accountReads() []request {
 	return []request{
 		sqsRequest("ListQueues", object{}), snsRequest("ListTopics"), snsRequest("ListSubscriptions"), snsRequest("GetSMSAttributes"),

@@ -26,15 +26,15 @@ import (
 
 const toolSecret = "not-for-reports"
 
-// tool runs holdfast jepsen in a folder, as a terminal would.
+// tool runs `holdfast jepsen` in a directory, as if from a terminal.
 type tool struct {
 	t           *testing.T
 	dir         string
-	interruptAt string         // Ctrl-C is pressed at this text in the progress, and at the next line
-	signal      syscall.Signal // in place of Ctrl-C: a test in the background ignores SIGINT
+	interruptAt string         // signal the process when its progress output shows this text, and again at the next line
+	signal      syscall.Signal // sent in place of Ctrl-C, because a test in the background ignores SIGINT
 }
 
-// expect checks the exit code and the last line, and returns the report and the progress.
+// expect runs the command line, checks the exit code and verdict, and returns the report and the progress output.
 func (h tool) expect(verdict, line string) (stdout, stderr string) {
 	h.t.Helper()
 	ctx, cancel := context.WithTimeout(h.t.Context(), 5*time.Minute)
@@ -70,7 +70,7 @@ func expectText(t *testing.T, text, want string) {
 	}
 }
 
-// startBehind starts a node, and before it a proxy that passes on what intercept has not answered.
+// startBehind starts a node behind a proxy. The proxy forwards every request that intercept does not handle.
 func startBehind(t *testing.T, intercept func(http.ResponseWriter, *http.Request) bool) (node, proxy string) {
 	t.Helper()
 	n, err := fault.Start(t.Context(), fault.Options{Binary: binary, DataDir: t.TempDir(), Flags: []string{"--disk-reserve", "1MiB"}})
@@ -144,7 +144,7 @@ func expectNoQueues(t *testing.T, endpoint string) {
 
 func TestRunWithoutATerminalCleansUpAfterAHangup(t *testing.T) {
 	requireAll(t)
-	// Under nohup the harness would inherit that SIGHUP is ignored; a handled signal is reset by exec.
+	// Under nohup the child would inherit an ignored SIGHUP. Handle the signal here, so that exec resets it.
 	hangups := make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP)
 	defer signal.Stop(hangups)

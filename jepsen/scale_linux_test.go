@@ -9,11 +9,11 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// The way of `make bench-scale` on real nodes. Each connection does an operation in each
-// round, so there is processor time to count however slow the machine is.
+// TestScale runs a small version of `make bench-scale` on real nodes. Each connection performs an operation in every
+// round, so there is CPU time to measure however slow the machine is.
 func TestScale(t *testing.T) {
 	testenv.RequireAll(t)
-	t.Chdir(t.TempDir()) // for the data of the nodes
+	t.Chdir(t.TempDir()) // the nodes store their data in the working directory
 	o := bench.Options{Binary: binary, Connections: 200, Rounds: 10, Duration: time.Millisecond}
 	report, err := bench.Scale(t.Context(), o, []string{"groups=5000"}, t.Output(), t.Output())
 	if err != nil || len(report.Dimensions) != 1 {

@@ -38,7 +38,7 @@ const (
 
 const firedQueue, firedMetric = "fired", "holdfast_scheduler_fired_total"
 
-// scheduleUsage is what a node did in some rounds.
+// scheduleUsage is the work that a node did, and the resources it used, over a set of rounds.
 type scheduleUsage struct {
 	elapsed, cpu                           time.Duration
 	fired, entries, snapshots, collections float64
@@ -66,7 +66,7 @@ func BenchmarkScheduleCost(b *testing.B) {
 		createSchedules(b, node, size, sizes[small], origin.Add(time.Duration(i/large)*scheduleRound/2))
 		nodes = append(nodes, node)
 	}
-	for _, node := range nodes { // schedules have fired meanwhile
+	for _, node := range nodes { // discard the messages of schedules that fired during setup
 		_, err := newSQSClient(node).PurgeQueue(b.Context(), &sqs.PurgeQueueInput{QueueUrl: new(queueURL + firedQueue)})
 		testenv.Must(b, err)
 	}
@@ -107,7 +107,7 @@ func createSchedules(b *testing.B, node *fault.Node, n, recurring int, first tim
 	testenv.Must(b, err)
 	target := fmt.Sprintf(`{"Arn":%q,"RoleArn":"arn:aws:iam::000000000000:role/any","Input":%q}`,
 		queueARN+firedQueue, strings.Repeat("x", *scheduleInput))
-	// The SDK would use more CPU time than the node.
+	// Use fasthttp, because the SDK would use more CPU time than the node.
 	client := &fasthttp.Client{}
 	defer client.CloseIdleConnections()
 	create := func(i int) error {
@@ -179,7 +179,7 @@ func measureRounds(b *testing.B, nodes []*fault.Node, origin time.Time) (firing,
 				}
 			}
 			if r+1 < rounds && isIdle(r+1) == isIdle(r) {
-				continue // scrape rarely, because it leaves garbage to collect
+				continue // scrape metrics rarely, because scraping creates garbage on the node
 			}
 			after := adminText(b, node, "/metrics")
 			increase := func(name string) float64 { return sampleValue(b, after, name) - sampleValue(b, before[i], name) }

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// BenchmarkScrubCost compares the p99 latency of sends with and without a scrub, on a node that stores
-// 5 GiB. The node is restarted for each turn. The control is a second series of turns without a scrub.
+// BenchmarkScrubCost compares the p99 latency of sends with and without a scrub, on a node that stores 5 GiB. The node
+// is restarted for each run. The control is a second series of runs without a scrub.
 func BenchmarkScrubCost(b *testing.B) {
 	const rounds, turn = 5, 8 * time.Second
 	data := b.TempDir()
@@ -31,7 +31,7 @@ func BenchmarkScrubCost(b *testing.B) {
 				i = (i + round) % len(intervals)
 				node := newNode(b, data, "--scrub-interval", intervals[i])
 				restart(b, node)
-				sendP99(b, node, 2*time.Second) // until the scrub has begun
+				sendP99(b, node, 2*time.Second) // warm up until the scrub has begun
 				p99s[i] = append(p99s[i], sendP99(b, node, turn))
 				stop(b, node)
 			}
@@ -44,7 +44,7 @@ func BenchmarkScrubCost(b *testing.B) {
 	}
 }
 
-// storeBacklog stores that many bytes in messages of 16 KiB.
+// storeBacklog stores the given number of bytes as messages of 16 KiB.
 func storeBacklog(t testing.TB, node *fault.Node, bytes int) {
 	const senders, size = 8, 16 << 10
 	client := newSQSClient(node)

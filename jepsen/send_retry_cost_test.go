@@ -13,8 +13,8 @@ import (
 
 var retryCost = flag.Duration("retry-cost", 2*time.Second, "length of each run of BenchmarkSendRetryCost")
 
-// BenchmarkSendRetryCost compares the highest rates of sends with and without a window. Runs take
-// turns so that a drift of the machine hits both alike.
+// BenchmarkSendRetryCost compares peak send throughput with and without a send retry window. The runs alternate, so
+// that changes in machine speed affect both equally.
 func BenchmarkSendRetryCost(b *testing.B) {
 	for _, size := range []int{1, 3} {
 		for _, phase := range []string{"send", "batch"} {
@@ -33,7 +33,7 @@ func BenchmarkSendRetryCost(b *testing.B) {
 	}
 }
 
-// rateWithWindow measures a phase on new nodes.
+// rateWithWindow returns the throughput of a benchmark phase on new nodes with the given --send-retry-window.
 func rateWithWindow(t testing.TB, size int, phase, window string) float64 {
 	nodes := newNodes(t, size, "--send-retry-window", window)
 	startAs(t, binary, nodes...)

@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// awaitParked waits until exactly want receives wait at the node.
+// awaitParked waits until exactly want long polls are waiting on the node.
 func awaitParked(t *testing.T, n *fault.Node, want int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
@@ -26,12 +26,11 @@ func awaitParked(t *testing.T, n *fault.Node, want int) {
 		if got = s.Groups[0].ParkedPolls; got == want {
 			return
 		}
-		time.Sleep(10 * time.Millisecond) // between two looks
+		time.Sleep(10 * time.Millisecond)
 	}
 }
 
-// A node that is asked to stop sends its long pollers home, is gone soon, and
-// leaves all that was handed out as it was.
+// On a graceful stop, a node completes its long polls, exits promptly, and leaves in-flight messages unchanged.
 func TestGracefulStop(t *testing.T) {
 	requireAll(t)
 	const polls = 500
@@ -79,7 +78,7 @@ func TestGracefulStop(t *testing.T) {
 		}
 	}
 
-	time.Sleep(away) // leases go on while the node is away
+	time.Sleep(away) // visibility timeouts keep running while the node is down
 	restart(t, node)
 	succeed(t, client.Change(t.Context(), held, handles["extend"], 600*time.Second))
 	succeed(t, client.Delete(t.Context(), held, handles["delete"]))
@@ -93,7 +92,7 @@ func TestGracefulStop(t *testing.T) {
 	}
 }
 
-// A handle acts after a kill as before it, on its own queue only.
+// A receipt handle works the same after a kill as before, and only on its own queue.
 func TestHandleSurvivesRestart(t *testing.T) {
 	shareMachine(t)
 	node := startNode(t)
@@ -124,7 +123,7 @@ func TestHandleSurvivesRestart(t *testing.T) {
 	if c := succeed(t, client.Count(t.Context(), q)); c.InFlight != 2 {
 		t.Errorf("%d in flight, want 2", c.InFlight)
 	}
-	succeed(t, client.Delete(t.Context(), q, first[0].Handle)) // superseded, and still good
+	succeed(t, client.Delete(t.Context(), q, first[0].Handle)) // a later receive superseded this handle, but it still works
 	succeed(t, client.Delete(t.Context(), q, first[1].Handle))
 	if c := succeed(t, client.Count(t.Context(), q)); c.Visible+c.InFlight+c.Delayed != 0 {
 		t.Errorf("%d visible, %d in flight, %d delayed; want none", c.Visible, c.InFlight, c.Delayed)

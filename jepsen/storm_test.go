@@ -16,33 +16,31 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// storm is a load on brokers that are brought down and up again, and the history of
-// that.
+// storm runs a load against brokers that are repeatedly stopped and restarted, and records the history.
 type storm struct {
 	t        testing.TB
 	seed     uint64
 	random   *rand.Rand
 	file     *os.File
 	recorder *history.Recorder
-	options  checker.Options // how the history is judged
+	options  checker.Options // options for checking the history
 	load     loader
-	stop     func() // ends the load, and returns when its calls are answered
+	stop     func() // stops the load and waits for outstanding calls
 }
 
-// loader is a kind of load.
+// loader is a workload that can generate load and then drain its queues.
 type loader interface {
 	Drive(context.Context)
 	Drain(context.Context) bool
 }
 
-// demand is a situation that a run must have brought the broker into: so often at
-// least, or it proves too little.
+// demand is a coverage requirement: a situation that must occur at least want times for a run to be meaningful.
 type demand struct {
 	what      string
 	got, want int
 }
 
-// demands are those of a plan, held against what a run covered.
+// demands returns the coverage requirements of a plan, each paired with what the run achieved.
 type demands func(checker.Coverage, killPlan) []demand
 
 func newStorm(t testing.TB) *storm {
@@ -58,7 +56,7 @@ func newStorm(t testing.TB) *storm {
 	}
 }
 
-// newSeed returns a seed that is in the test's output.
+// newSeed returns a new random seed and logs it.
 func newSeed(t testing.TB) uint64 {
 	t.Helper()
 	seed := uint64(time.Now().UnixNano())
@@ -66,8 +64,7 @@ func newSeed(t testing.TB) uint64 {
 	return seed
 }
 
-// clients are three producers and six consumers of the brokers at an endpoint, which
-// they reach by transport; nil is a connection for each.
+// clients returns three producers and six consumers for an endpoint. If transport is nil, each has its own connection.
 func (s *storm) clients(endpoint string, transport http.RoundTripper) workload.Standard {
 	return workload.Standard{
 		Endpoint: endpoint, Transport: transport, Recorder: s.recorder, Run: "s" + strconv.FormatUint(s.seed, 36),
@@ -75,14 +72,14 @@ func (s *storm) clients(endpoint string, transport http.RoundTripper) workload.S
 	}
 }
 
-// setup is a client that prepares the load of others.
+// setup returns a client for creating the queues that clients will use.
 func (s *storm) setup(clients workload.Standard) *workload.Client {
 	return &workload.Client{
 		Endpoint: clients.Endpoint, Recorder: s.recorder, Timeout: timeout, HTTP: &http.Client{Transport: clients.Transport},
 	}
 }
 
-// standard is the load of such clients on two standard queues, which it creates.
+// standard creates two standard queues, and returns a workload that runs clients against them.
 func (s *storm) standard(clients workload.Standard) loader {
 	s.t.Helper()
 	setup := s.setup(clients)
@@ -93,8 +90,8 @@ func (s *storm) standard(clients workload.Standard) loader {
 	return clients
 }
 
-// ordered is the load of such clients on two FIFO queues, which it creates: one of
-// each DeduplicationScope. The nodes know ids for window.
+// ordered creates two FIFO queues, one for each DeduplicationScope, and returns a workload that runs clients against
+// them. window is the nodes' deduplication window.
 func (s *storm) ordered(clients workload.Standard, window time.Duration) loader {
 	s.t.Helper()
 	setup := s.setup(clients)
@@ -108,7 +105,7 @@ func (s *storm) ordered(clients workload.Standard, window time.Duration) loader 
 	return workload.FIFO{Standard: clients, Groups: 20}
 }
 
-// start starts a load, which ends with the test at the latest.
+// start runs a load in the background until s.stop is called or the test ends.
 func (s *storm) start(load loader) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(s.t.Context()))
 	driven := make(chan struct{})
@@ -124,8 +121,7 @@ func (s *storm) start(load loader) {
 	s.t.Cleanup(s.stop)
 }
 
-// judge empties the queues, once the load has ended, and holds the history against
-// the promises.
+// judge drains the queues and checks the history against the delivery guarantees. The load must have stopped.
 func (s *storm) judge() checker.Coverage {
 	s.t.Helper()
 	s.options.Drained = drain(s.t, s.load)
@@ -140,13 +136,13 @@ func (s *storm) judge() checker.Coverage {
 	return report.Coverage
 }
 
-// coverage is what the run has brought the broker into by now.
+// coverage returns the situations that the run has exercised so far.
 func (s *storm) coverage() checker.Coverage {
 	return checker.Check(s.recorder.Operations(), s.options).Coverage
 }
 
-// strikes strikes as often as planned, and on a slow machine, where less happens
-// meanwhile, until enough has happened; but no more than four times as often.
+// strikes injects the planned number of faults. On a slow machine it continues until the coverage requirements are met,
+// up to four times the planned number.
 func (s *storm) strikes(plan killPlan, strike func(), demands demands) {
 	s.t.Helper()
 	enough := func() bool {
@@ -167,7 +163,7 @@ func missed(demands []demand) (short []demand) {
 	return short
 }
 
-// expect fails the test if a demand is not met.
+// expect fails the test if a coverage requirement is not met.
 func expect(t testing.TB, demands []demand) {
 	t.Helper()
 	for _, d := range missed(demands) {
@@ -175,8 +171,8 @@ func expect(t testing.TB, demands []demand) {
 	}
 }
 
-// drain empties the queues of a load, and reports whether it could. How long that
-// takes is for the machine to say; the test's own timeout is the bound.
+// drain empties a workload's queues, and reports whether it succeeded. The timeout is generous, because the time needed
+// depends on the machine.
 func drain(t testing.TB, load loader) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

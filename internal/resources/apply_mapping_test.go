@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// step is an expected method and its response: a list, or else a status with an error type.
+// step is an expected HTTP method and the fake response: a list of mappings, or a status and an error type.
 type step struct {
 	method, list string
 	status       int

@@ -99,7 +99,8 @@ func withBroker(t *testing.T, test func(*testing.T, *testbroker.Broker)) {
 	})
 }
 
-// expectChanges applies a file three times, the first as a dry run. It returns the warnings of the second run.
+// expectChanges applies a file three times and checks the reported changes: a dry run, a real run, and a run that must
+// change nothing. It returns the warnings of the real run.
 func expectChanges(t *testing.T, b *testbroker.Broker, text, changes string) (warnings string) {
 	t.Helper()
 	file, problems := parseText(t, text)
@@ -118,7 +119,7 @@ func expectChanges(t *testing.T, b *testbroker.Broker, text, changes string) (wa
 	return warnings
 }
 
-// expectBodies consumes the messages of the queue q.
+// expectBodies receives the messages of the queue "q" and compares their bodies with want.
 func expectBodies(t *testing.T, b *testbroker.Broker, want ...string) {
 	t.Helper()
 	synctest.Wait()
@@ -144,7 +145,7 @@ func TestRuleFollowsItsDeclaration(t *testing.T) {
             InputTransformer: {InputPathsMap: {id: $.detail.id}, InputTemplate: {order: <id>, text: "<id>", path: [orders/<id>]}}`
 		expectChanges(t, b, transformed, "create bus shop create rule shop/r]")
 		putShopEvent(t, b)
-		expectBodies(t, b, `{"order":7,"text":"7","path":["orders/7"]}`) // although the queue's policy allows only the topic
+		expectBodies(t, b, `{"order":7,"text":"7","path":["orders/7"]}`) // delivered even though the queue's policy allows only the topic
 
 		if _, err := b.Events.DisableRule(t.Context(), &eventbridge.DisableRuleInput{EventBusName: new("shop"), Name: new("r")}); err != nil {
 			t.Fatal(err)
@@ -241,7 +242,7 @@ func TestRuleWithARejectedTargetIsAppliedAgain(t *testing.T) {
 		if problems != nil {
 			t.Fatal(problems)
 		}
-		for range 2 { // the second run has only the two rejected rules
+		for range 2 { // the second run retries only the two rejected rules
 			report, err := Apply(t.Context(), b.Clients, file, Options{})
 			if file = report.Remaining; err != nil || file.Len() != 2 || len(report.Rejected) != 2 || !strings.Contains(report.Rejected[0].Message, "unknown") {
 				t.Fatalf("got %+v, %v; want two rejections", report, err)

@@ -21,8 +21,8 @@ func replaceIn(node *yaml.Node, from, to string) {
 	}
 }
 
-// A file is either valid, with policies that are JSON, or has errors that show no password.
-// "URL" in the file stands for a URL whose password contains the second argument.
+// FuzzParse checks that a file either parses, with policies that are valid JSON, or yields errors that reveal no
+// password. "URL" in the file is replaced by a URL whose password contains the second argument.
 func FuzzParse(f *testing.F) {
 	f.Add(`
 x-a: &a {DelaySeconds: 1, tags: {k: v}}
@@ -53,7 +53,7 @@ topics:
 		var file *File
 		var problems []Problem
 		allocated := testenv.AllocatedBytes(func() { file, problems = Parse(document.Content[0]) })
-		// TestAliasesCannotExpandWithoutBound covers aliases.
+		// Files with YAML aliases are exempt here; TestAliasesCannotExpandWithoutBound covers them.
 		if size := uint64(len(text) + len(password)*strings.Count(text, "URL")); !strings.Contains(text, "&") && allocated > 4<<20+4096*size {
 			t.Errorf("%d bytes allocated for %d", allocated, size)
 		}

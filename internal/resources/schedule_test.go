@@ -61,7 +61,7 @@ func TestScheduleFollowsItsDeclaration(t *testing.T) {
 			{weekdays + toQueue, "[create queue q create schedule group billing create schedule billing/s]"},
 			{weekdays + toQueue + "ScheduleExpressionTimezone: UTC\n        FlexibleTimeWindow: {Mode: OFF}", "[]"},
 			{weekdays + toQueue + "State: DISABLED\n        EndDate: 2100-01-01", `: EndDate "" -> "2100-01-01T00:00:00Z", State "ENABLED" -> "DISABLED"]`},
-			{weekdays + "target: {queue: q, Input: {n: 1}}", `: EndDate "2100-01-01T00:00:00Z" -> "", Input]`}, // it stays disabled
+			{weekdays + "target: {queue: q, Input: {n: 1}}", `: EndDate "2100-01-01T00:00:00Z" -> "", Input]`}, // the schedule stays disabled
 			{weekdays + "target: {queue: q, Input: '{\"n\":1}'}\n    tags: {team: a}", `[update schedule group billing: tags.team "" -> "a"]`},
 			{weekdays + "target: {bus: default, EventBridgeParameters: {Source: a, DetailType: b}, RetryPolicy: {MaximumRetryAttempts: 0}}", "Input, RetryPolicy]"},
 		} {
@@ -94,7 +94,7 @@ func TestApplyingKeepsTheRhythmOfARate(t *testing.T) {
 
 func TestOneTimeScheduleNeverFiresAgain(t *testing.T) {
 	withBroker(t, func(t *testing.T, b *testbroker.Broker) {
-		// New York is at least four hours behind, so the time has passed in UTC before it does there.
+		// One hour ago in UTC is still in the future in New York, which is at least four hours behind.
 		once := scheduleFile + toQueue + "ScheduleExpressionTimezone: America/New_York\n        " +
 			time.Now().UTC().Add(-time.Hour).Format("ScheduleExpression: at(2006-01-02T15:04:05)\n        ")
 		expectChanges(t, b, once, "create schedule billing/s]")

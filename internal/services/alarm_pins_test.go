@@ -20,7 +20,7 @@ func TestAlarmOnTheQuietestOfManyQueuesFires(t *testing.T) {
 		testenv.Must(t, err)
 		defer b.Close()
 		r := &recorded{Broker: b, t: t}
-		for i := range 1100 { // more than have a history
+		for i := range 1100 { // more queues than the metric history tracks
 			name := fmt.Sprint("busy", i)
 			r.createQueue(name, nil)
 			r.send(name)

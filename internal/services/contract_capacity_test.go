@@ -31,21 +31,21 @@ import (
 
 const (
 	smallMemory  = 64 << 20
-	smallDisk    = 32 << 20 // above the reserve
+	smallDisk    = 32 << 20 // bytes available beyond the disk reserve
 	smallReserve = 256 << 20
 	largestBody  = 250_000
 
 	largeAccount, smallAccount = "222222222222", "333333333333"
 )
 
-// smallNode is a node with a real data directory, a small memory and a small disk, in virtual time.
+// smallNode is a node in virtual time with a real data directory, little memory and a small disk.
 type smallNode struct {
 	*admintest.Node
 	dir  string
-	disk atomic.Int64 // bytes that the directory can take above the reserve
+	disk atomic.Int64 // bytes that the data directory may use before it reaches the disk reserve
 
-	consuming atomic.Bool // until then, the function does not return
-	invoked   sync.Map    // the IDs of the messages that the function has got
+	consuming atomic.Bool // the Lambda function blocks until this is set
+	invoked   sync.Map    // IDs of the messages that the Lambda function has received
 }
 
 func runSmallNode(t *testing.T, test func(*smallNode)) {
@@ -75,7 +75,7 @@ func runSmallNode(t *testing.T, test func(*smallNode)) {
 func liveHeap() int64 {
 	var stats runtime.MemStats
 	runtime.GC()
-	runtime.GC() // the first one leaves what is in a sync.Pool
+	runtime.GC() // objects in a sync.Pool survive the first collection
 	runtime.ReadMemStats(&stats)
 	return int64(stats.HeapAlloc)
 }
@@ -83,7 +83,7 @@ func liveHeap() int64 {
 func (n *smallNode) stored() (bytes int64) {
 	_ = filepath.WalkDir(n.dir, func(_ string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() {
-			if info, err := entry.Info(); err == nil { // else it has just been removed
+			if info, err := entry.Info(); err == nil { // an error means that the file was just removed
 				bytes += info.Size()
 			}
 		}
@@ -92,9 +92,9 @@ func (n *smallNode) stored() (bytes int64) {
 	return bytes
 }
 
-// fillDisk has another application take the space that is left above the reserve, and a little more.
+// fillDisk simulates another application that fills the disk until free space is just below the reserve.
 func (n *smallNode) fillDisk() {
-	for n.disk.Load() >= n.stored() { // the node makes space by trimming its log
+	for n.disk.Load() >= n.stored() { // repeat, because the node frees space by trimming its log
 		n.disk.Store(n.stored() - 1<<20)
 		time.Sleep(time.Second)
 	}
@@ -112,10 +112,10 @@ func (n *smallNode) invoke(ctx context.Context, in delivery.Invocation) delivery
 	return delivery.InvokeResult{Outcome: delivery.Succeeded}
 }
 
-// balance is where the deliveries of a flow are.
+// balance counts the deliveries of a flow by their current state.
 type balance struct {
 	delivered, dropped int
-	pending            int // items in the ledger
+	pending            int // items in the usage ledger
 	full               []sqs.QueueKey
 }
 
@@ -144,7 +144,8 @@ func (n *smallNode) balance(f *flow) (b balance) {
 	return b
 }
 
-// within calls done once a second until it returns true. The periodic snapshot takes much longer.
+// within polls done every second and reports whether it became true within limit. The periodic snapshot takes much
+// longer than limit.
 func (n *smallNode) within(limit time.Duration, done func() bool) bool {
 	for end := time.Now().Add(limit); !done(); time.Sleep(time.Second) {
 		if time.Now().After(end) {
@@ -154,7 +155,7 @@ func (n *smallNode) within(limit time.Duration, done func() bool) bool {
 	return true
 }
 
-// drain consumes until all accepted deliveries are accounted for, and sends are accepted.
+// drain consumes messages until every accepted delivery is accounted for and the node accepts sends again.
 func (n *smallNode) drain(c, other *tenant, f *flow, accepted int) {
 	n.T.Helper()
 	n.consuming.Store(true)
@@ -181,7 +182,7 @@ func (n *smallNode) drain(c, other *tenant, f *flow, accepted int) {
 
 var capacityError = regexp.MustCompile(`Throttl|TooManyRequests|Limit|QuotaExceeded|` + regexp.QuoteMeta(cluster.ErrOverloaded.Error()))
 
-// untilRejected makes at most so many requests, and reports whether one was rejected for lack of capacity.
+// untilRejected calls request up to requests times, and reports whether a call was rejected for lack of capacity.
 func untilRejected(c *tenant, requests int, request func() error) bool {
 	c.t.Helper()
 	for range requests {
@@ -195,7 +196,7 @@ func untilRejected(c *tenant, requests int, request func() error) bool {
 	return false
 }
 
-// load submits work until it is rejected, and returns the deliveries that were accepted.
+// load submits requests until one is rejected, and returns the number of deliveries accepted.
 func load(c *tenant, f *flow, requests, size int) (accepted int, rejected bool) {
 	rejected = untilRejected(c, requests, func() error {
 		deliveries, err := f.submit(c, size)
@@ -253,12 +254,13 @@ func TestContractNothingVanishesWhileDefinitionsChange(t *testing.T) {
 	})
 }
 
-// checkRestoredUsage compares each ledger with that of a restored state, and with the bodies that the state keeps alive.
+// checkRestoredUsage compares each service's usage ledger with the ledger restored from a snapshot, and with the number
+// of live message bodies.
 func (n *smallNode) checkRestoredUsage() {
 	n.T.Helper()
 	exact := func(l *usage.Ledger) (items []usage.Item) {
 		for item := range l.Items() {
-			if item.Kind.Class != usage.Definitions { // whose memory can decide the result of a command
+			if item.Kind.Class != usage.Definitions { // only definitions need exact memory, as it can decide a command's result
 				item.Memory = 0
 			}
 			if item.Amount != (usage.Amount{}) {
@@ -267,7 +269,7 @@ func (n *smallNode) checkRestoredUsage() {
 		}
 		return items
 	}
-	synctest.Wait() // taking a snapshot needs the state for itself
+	synctest.Wait() // taking a snapshot needs exclusive access to the state
 	n.Broker.Node.View(func(v raftfsm.View) {
 		for _, s := range services.All() {
 			if s.State == nil {
@@ -292,10 +294,10 @@ func (n *smallNode) checkRestoredUsage() {
 	})
 }
 
-// findingAbout returns the kind of a finding that names an account and a kind of definition, or "".
+// findingAbout returns the kind of the finding that mentions the account and kind of definition, or "" if none does.
 func (n *smallNode) findingAbout(account, kind string) string {
 	var found trouble.Selection
-	time.Sleep(time.Millisecond) // or the previous examination would still be fresh
+	time.Sleep(time.Millisecond) // otherwise the previous health check's result would be reused
 	n.Decode("GET /trouble?fresh=true&only=trouble", &found)
 	for _, f := range found.Findings {
 		if f.Subject.Type == trouble.AccountSubject && f.Subject.Account == account && strings.Contains(f.Text, kind) {
@@ -342,7 +344,7 @@ func TestContractAccountAtEveryLimitStopsNoOtherAndIsNamed(t *testing.T) {
 	})
 }
 
-// freeDefinitions follows the finding about definitions that have reached a limit.
+// freeDefinitions removes definitions that have reached a limit, as the finding about them advises.
 func (n *smallNode) freeDefinitions(c, other *tenant, d definitions, names []string) {
 	n.T.Helper()
 	switch n.findingAbout(c.account, d.kind) {

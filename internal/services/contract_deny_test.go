@@ -45,21 +45,22 @@ type deliveryPath struct {
 	name              string
 	guarded           string            // the ARN of the queue or topic whose policy has the Deny
 	denied            string            // the Principal and Action of the Deny
-	write             func(n *denyNode) // creates the path, or writes it again
+	write             func(n *denyNode) // creates the path's resources, or updates them
 	use               func(n *denyNode)
-	arrived           func(n *denyNode) int // nil: the messages that the guarded resource has got
-	reported          []string              // patterns for the findings after a denied use
-	sparedIfPredating bool                  // state version 5 ignored the Deny
+	arrived           func(n *denyNode) int // counts delivered messages; if nil, the guarded resource's messages are counted
+	reported          []string              // patterns that the findings must match after a denied delivery
+	sparedIfPredating bool                  // the Deny does not apply to resources written under state version 5, which ignored it
 }
 
-// functionPath is one way to attach a function. It has no policy, so the Deny is the caller's.
+// functionPath is one way to attach a Lambda function. Functions have no resource policy, so the Deny is in the
+// caller's policy.
 type functionPath struct {
 	name   string
 	attach func(n *denyNode, arn string) error
 	use    func(n *denyNode)
 }
 
-// denyContract has all paths of a service. The zero value declares that it has none.
+// denyContract lists a service's paths on which a Deny must apply. The zero value declares that there are none.
 type denyContract struct {
 	deliveries []deliveryPath
 	functions  []functionPath
@@ -86,7 +87,7 @@ func denyContracts() map[string]denyContract {
 	}
 }
 
-// forEachDenyContract fails for a service that has declared neither its paths nor that it has none.
+// forEachDenyContract runs test for each service, and fails if a service has no entry in denyContracts.
 func forEachDenyContract(t *testing.T, test func(*testing.T, denyContract)) {
 	for _, s := range services.All() {
 		t.Run(nameOf(s), func(t *testing.T) {
@@ -191,7 +192,7 @@ func subscriptionPaths() []deliveryPath {
 	}
 }
 
-// targetPaths are those of a rule or schedule, which put gives a destination and a dead-letter queue.
+// targetPaths returns the delivery paths of a rule or schedule. put sets its destination and dead-letter queue.
 func targetPaths(name, service string, put func(n *denyNode, arn, deadLetterARN string) error, fire func(*denyNode)) []deliveryPath {
 	path := func(what, guarded, arn, deadLetterARN string) deliveryPath {
 		action := "sqs:SendMessage"
@@ -253,13 +254,13 @@ func alarmPaths() []deliveryPath {
 // settleTime is enough for a delivery, a redrive, or a mapping's transition and next check of its queue's policy.
 const settleTime = 3 * time.Second
 
-// denyNode is a node that enforces access, and a caller of its ports. Its functions always succeed.
+// denyNode is a node that enforces access policies, plus the principal that calls it. Its functions always succeed.
 type denyNode struct {
 	*admintest.Node
 	as       httpapi.Principal
-	calls    *atomic.Int64 // of all functions
+	calls    *atomic.Int64 // invocations of all Lambda functions
 	machine  *raftfsm.Machine
-	response string // that reports a denial, besides the findings
+	response string // latest response, which may report a denial in addition to the findings
 }
 
 func runDenyNode(t *testing.T, name string, version uint32, test func(*denyNode)) {
@@ -306,7 +307,7 @@ func (n *denyNode) set(name, value string) {
 	n.Must(nil, outcome.Err)
 }
 
-// user creates a user who may do everything that the statements do not deny, and returns it as the caller.
+// user creates a user who may do anything that statements do not deny, and returns a denyNode that calls as that user.
 func (n *denyNode) user(name string, statements ...string) *denyNode {
 	n.T.Helper()
 	as := *n
@@ -341,8 +342,8 @@ func (n *denyNode) whileGone(arn string, f func()) {
 	n.create(arn)
 }
 
-// setPolicy allows SNS and no other service, because only subscriptions need an Allow. Unless denied is
-// empty, it has the members of a Deny.
+// setPolicy sets a policy that allows only SNS, because only subscriptions need an Allow. If denied is not empty, the
+// policy also gets a Deny statement with those JSON members.
 func (n *denyNode) setPolicy(arn, denied string) {
 	n.T.Helper()
 	action := "sqs:SendMessage"
@@ -360,7 +361,7 @@ func (n *denyNode) setPolicy(arn, denied string) {
 	n.Must(n.SQS.SetQueueAttributes(n.T.Context(), &awssqs.SetQueueAttributesInput{QueueUrl: resourceName(arn), Attributes: map[string]string{"Policy": text}}))
 }
 
-// messages counts those of a queue, or those that the guarded topic has passed on.
+// messages returns the number of messages in a queue or, for the guarded topic, in its subscribed queue.
 func (n *denyNode) messages(arn string) int {
 	n.T.Helper()
 	if arn == guardedTopic {
@@ -387,10 +388,10 @@ func (n *denyNode) expectDelivery(p deliveryPath, want bool) {
 	}
 }
 
-// expectReported matches the findings and the latest response. A pattern that begins with "!" must not match.
+// expectReported matches patterns against the findings and the latest response. A leading "!" negates a pattern.
 func (n *denyNode) expectReported(patterns ...string) {
 	n.T.Helper()
-	time.Sleep(time.Millisecond) // or the previous examination would still be fresh
+	time.Sleep(time.Millisecond) // otherwise the previous health check's result would be reused
 	got := n.response + n.Expect("GET /trouble?fresh=true&only=trouble&nodes=false")
 	for _, pattern := range patterns {
 		if text, negated := strings.CutPrefix(pattern, "!"); regexp.MustCompile(text).MatchString(got) == negated {
@@ -464,7 +465,7 @@ func (n *denyNode) schedule(arn, deadLetterARN string) error {
 	return err
 }
 
-// targetARN is what the routes of subscriptions call the target of the rule or schedule.
+// targetARN returns the subscription ARN that identifies the rule's or schedule's target in the admin API.
 func (n *denyNode) targetARN() (arn string) {
 	n.machine.View(func(v raftfsm.View) {
 		key := targetKey(v, "source")
@@ -494,7 +495,7 @@ func (n *denyNode) createMapping(arn string) error {
 	return n.lambda(http.MethodPost, "", mappingBody("guarded", arn))
 }
 
-// moveMapping gives a disabled mapping another function.
+// moveMapping points the mapping at the function arn and enables it. It first creates a disabled one if needed.
 func (n *denyNode) moveMapping(arn string) error {
 	if n.mapping() == "" {
 		n.Must(nil, n.lambda(http.MethodPost, "", mappingBody("guarded", "other", `"Enabled":false`)))
@@ -517,7 +518,7 @@ func (n *denyNode) cloudWatch(action, body string) string {
 	return response
 }
 
-// request calls a service whose SDK is no dependency.
+// request sends a raw HTTP request, for services whose SDK is not a dependency of this module.
 func (n *denyNode) request(method, path, body string, header http.Header) (string, error) {
 	config := n.SDKConfig(n.as)
 	r, err := http.NewRequestWithContext(n.T.Context(), method, *config.BaseEndpoint+path, strings.NewReader(body))

@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	// memoryFactor is how far the ledgers may be from the heap, in either direction.
+	// memoryFactor is the factor by which reported memory may differ from the measured heap, either way.
 	memoryFactor = 3
-	// heapNoise is what caches and the test itself may add.
+	// heapNoise is the heap growth, in bytes, allowed for caches and the test itself.
 	heapNoise = 256 << 10
 )
 
-// runMachine runs a test on a broker that has no log, and keeps all bodies in memory. It applies no tick unless time passes.
+// runMachine runs a test on a broker with no log and all bodies in memory. No tick is applied unless time passes.
 func runMachine(t *testing.T, test func(c *tenant, reported func() int64)) {
 	synctest.Test(t, func(t *testing.T) {
 		b, err := testbroker.Start()
@@ -38,7 +38,7 @@ func TestContractReportedMemoryOfDefinitionsIsTrue(t *testing.T) {
 		for _, largest := range []bool{false, true} {
 			runMachine(t, func(c *tenant, memory func() int64) {
 				reported := func() int64 { return memory() + int64(c.broker.Machine.Usage().Sum().BodyBytes) }
-				c.must(w.definitions.create(c, c.next(), largest)) // fills the caches of the API
+				c.must(w.definitions.create(c, c.next(), largest)) // warm up the API's caches
 				heapBefore, before := liveHeap(), reported()
 				for n := 0; n < 900 && reported()-before < 8<<20; n++ {
 					c.must(w.definitions.create(c, c.next(), largest))
@@ -68,11 +68,11 @@ func leaderMemory(c *tenant) (patterns []*sns.EventPattern) {
 	return patterns
 }
 
-// Bodies stay in this broker's memory, so the heap is compared with the most that was ever reported.
+// This broker never frees message bodies, so the heap is compared with the peak of the reported memory.
 func TestContractCostliestWorkIsReportedAndBoundedForEachEntry(t *testing.T) {
 	const (
-		maxAllocated    = 32 << 20 // by one entry
-		heapSampleEvery = 10       // entries
+		maxAllocated    = 32 << 20 // bytes that applying one log entry may allocate
+		heapSampleEvery = 10       // log entries between heap samples
 	)
 	forEachWorkload(t, func(t *testing.T, w workload) {
 		if w.costliest == nil {

@@ -26,7 +26,7 @@ type tenant struct {
 	account string
 	random  *rand.Rand
 	serial  int
-	names   map[string]string // that a workload has to remember
+	names   map[string]string // ARNs, IDs and other values that a workload saves for later requests
 }
 
 type object = map[string]any
@@ -53,7 +53,7 @@ func (c *tenant) next() string {
 	return fmt.Sprint("n", c.serial)
 }
 
-// text returns between half of size and size bytes.
+// text returns a string with a random length between size/2 and size.
 func (c *tenant) text(size int) string { return strings.Repeat("x", size-c.random.IntN(size/2+1)) }
 
 func (c *tenant) arn(service, resource string) string {
@@ -111,7 +111,7 @@ func (c *tenant) cloudWatch(action string, in object) error {
 	return c.callJSON("1.0", "GraniteServiceVersion20100801."+action, in)
 }
 
-// sns takes the parameters as pairs of name and value.
+// sns calls an SNS action. The parameters are alternating names and values.
 func (c *tenant) sns(action string, parameters ...string) (string, error) {
 	form := url.Values{"Action": {action}, "Version": {"2010-03-31"}}
 	for i := 0; i < len(parameters); i += 2 {
@@ -130,7 +130,7 @@ func (c *tenant) rest(method, path string, in object) (string, error) {
 
 func errorOf(_ string, err error) error { return err }
 
-// between returns the part of a response between two texts.
+// between returns the part of response between the markers before and after.
 func between(response, before, after string) string {
 	_, rest, _ := strings.Cut(response, before)
 	part, _, _ := strings.Cut(rest, after)
@@ -142,7 +142,7 @@ func (c *tenant) createQueue(name string) {
 	c.must(c.sqs("CreateQueue", object{"QueueName": name}))
 }
 
-// sendBatch sends ten messages of at most that size each.
+// sendBatch sends ten messages of at most size bytes each.
 func (c *tenant) sendBatch(queue string, size int) (messages int, err error) {
 	var entries []object
 	for i := range 10 {
@@ -175,7 +175,7 @@ func (c *tenant) putRule(bus, name, pattern string) error {
 	return c.events("PutRule", object{"EventBusName": bus, "Name": name, "EventPattern": pattern})
 }
 
-// putTargets gives a rule the most targets that it can have, all to one destination.
+// putTargets gives a rule the maximum of five targets, all with the same destination.
 func (c *tenant) putTargets(bus, rule, arn, inputPath string) {
 	c.t.Helper()
 	var targets []object

@@ -12,40 +12,40 @@ import (
 	"holdfast.internal/internal/services"
 )
 
-// workload is what a service supplies to the contract tests of capacity. Only a service without a
-// state machine can have the zero value.
+// workload holds the requests with which the capacity contract tests exercise a service. Only a service without a state
+// machine may have the zero value.
 type workload struct {
 	definitions definitions
 	flow        *flow
 	// costliest makes the requests that cause the most work and memory within the limits.
 	costliest func(c *tenant)
-	// slowestMatch has a message matched many times in the slowest way, so that each delivery to "sink"
-	// proves that all of it was read. It returns the size of the message.
+	// slowestMatch sends a message that is matched many times in the slowest way; each delivery to "sink" proves that
+	// the whole message was read. It returns the size of the message.
 	slowestMatch func(c *tenant) (size int)
 	// small makes the small requests of an ordinary account.
 	small func(c *tenant)
-	// exemption says why the service needs no flow, costliest or slowestMatch. Without it, all are required.
+	// exemption explains why the service needs no flow, costliest or slowestMatch. If empty, all are required.
 	exemption string
 }
 
-// definitions are what an account can store until it deletes them.
+// definitions describes a kind of resource that an account stores until it deletes it.
 type definitions struct {
-	kind   string                                           // as findings call them
-	create func(c *tenant, name string, largest bool) error // largest: as large as the limits allow
+	kind   string                                           // name of this kind of resource in findings
+	create func(c *tenant, name string, largest bool) error // if largest, as large as the limits allow
 	remove func(c *tenant, name string) error
 }
 
-// flow is work that ends in the queues whose names begin with "sink", or in a function.
+// flow describes traffic that is delivered to queues whose names begin with "sink", or to a Lambda function.
 type flow struct {
 	setUp func(c *tenant)
-	// submit makes one request with bodies of at most that size in total, and returns how many deliveries it causes.
+	// submit makes one request with at most size bytes of bodies, and returns how many deliveries it causes.
 	submit func(c *tenant, size int) (deliveries int, err error)
-	// change changes or deletes a definition, and returns how many deliveries the account thereby withdraws.
+	// change updates or deletes a definition, and returns how many pending deliveries that cancels.
 	change func(c *tenant) (withdrawn int)
-	// The ledger shows what is pending under that kind, with at most width deliveries for each item.
+	// pending is the usage ledger's kind for pending work. Each item stands for at most width deliveries.
 	pending string
 	width   int
-	isLight bool // 300 requests cannot fill a small node, because they have no large bodies
+	isLight bool // the requests have no large bodies, so 300 of them cannot fill a small node
 }
 
 func workloads() map[string]workload {
@@ -55,7 +55,7 @@ func workloads() map[string]workload {
 	}
 }
 
-// forEachWorkload fails for a service that has a state machine and no workload.
+// forEachWorkload runs test for each service with a state machine, and fails if its workload is incomplete.
 func forEachWorkload(t *testing.T, test func(*testing.T, workload)) {
 	for _, s := range services.All() {
 		if s.State == nil {
@@ -75,11 +75,11 @@ const (
 	shopPattern  = `{"source":["shop"]}`
 	otherPattern = `{"source":["other"]}`
 	tenWays      = `{"$or":[{"x":[1]},{"x":[1]},{"x":[1]},{"x":[1]},{"x":[1]},{"x":[1]},{"x":[1]},{"x":[1]},{"x":[1]},{"x":[1]}]}`
-	// largestPattern is short, and has the most combinations that a pattern can have.
+	// largestPattern is short, but expands to the maximum number of $or combinations.
 	largestPattern = `{"p":` + tenWays + `,"q":` + tenWays + `,"r":` + tenWays + `,"a":[1],"b":[1],"c":[1],"d":[1],"e":[1]}`
 )
 
-// Only the last value of the body matches the pattern, and the others differ from it at their far end.
+// Only the body's last value matches the pattern. The others differ only in their last character.
 var (
 	caseFoldingPattern = `{"a":[{"equals-ignore-case":"` + strings.Repeat("É", 3000) + `1"}]}`
 	caseFoldingBody    = `{"a":[` + strings.Repeat(`"`+strings.Repeat("é", 3000)+`0",`, 40) + `"` + strings.Repeat("é", 3000) + `1"]}`
@@ -91,7 +91,7 @@ func largestTags(yield func(key, value string) bool) {
 	}
 }
 
-// longArray is a JSON object of about that size, with as many values as fit.
+// longArray returns a JSON object of about size bytes, with as many array elements as fit.
 func longArray(size int) string { return `{"k":1,"a":[` + strings.Repeat("0,", size/2) + `0]}` }
 
 func queueWorkload() workload {
@@ -128,7 +128,7 @@ func queueWorkload() workload {
 }
 
 func topicWorkload() workload {
-	const queues = 150 // times a batch is more than one log entry serves
+	const queues = 150 // fanning out a batch to this many queues takes more than one log entry
 	subscribe := func(c *tenant, queue string) {
 		arn, err := c.subscribe(c.arn("sns", "flow"), queue)
 		c.must(err)
@@ -247,7 +247,7 @@ func mappingWorkload() workload {
 			setUp:  func(c *tenant) { c.must(create(c, "source", false)) },
 			submit: func(c *tenant, size int) (int, error) { return c.sendBatch("source", size/10) },
 			change: func(c *tenant) int {
-				time.Sleep(2 * time.Second) // until the last transition is over
+				time.Sleep(2 * time.Second) // wait for the mapping's last state transition to finish
 				c.must(errorOf(c.rest(http.MethodDelete, path+c.names["source"], nil)))
 				time.Sleep(2 * time.Second)
 				c.must(create(c, "source", false))
@@ -290,7 +290,7 @@ func alarmWorkload() workload {
 				c.must(errorOf(c.subscribe(c.createTopic("alerts"), "sink")))
 				putAlarm(c)
 				var metrics []object
-				for range 1000 { // all that an account can have
+				for range 1000 { // the maximum number of metrics for an account
 					metrics = append(metrics, object{"MetricName": c.next(), "Value": 1})
 				}
 				c.must(c.cloudWatch("PutMetricData", object{"Namespace": "N", "MetricData": metrics}))
@@ -327,7 +327,7 @@ func busWorkload() workload {
 		flow: &flow{
 			pending: "unfinished events", width: 5,
 			setUp: func(c *tenant) {
-				for range 200 { // so that the rule's turn comes in a later log entry
+				for range 200 { // filler rules, so that the real rule is evaluated in a later log entry
 					name := c.next()
 					c.must(c.putRule("default", name, otherPattern))
 					c.putTargets("default", name, c.arn("sqs", "sink"), "")
@@ -359,7 +359,7 @@ func busWorkload() workload {
 	}
 }
 
-// changeRule takes the rule out of service in one of three ways, lets ticks run, and puts it back.
+// changeRule disables, changes or deletes the rule at random, lets some ticks pass, and restores the rule.
 func changeRule(c *tenant) (withdrawn int) {
 	switch c.random.IntN(3) {
 	case 0:
@@ -376,7 +376,7 @@ func changeRule(c *tenant) (withdrawn int) {
 	return 0
 }
 
-// forwardToManyBuses has one event parsed by twenty buses, whose fan-outs are unfinished at the same time.
+// forwardToManyBuses forwards one event to twenty buses, which each parse it and fan it out concurrently.
 func forwardToManyBuses(c *tenant) {
 	for range 4 {
 		rule, targets := c.next(), []object{}
@@ -411,7 +411,7 @@ func scheduleWorkload() workload {
 				return 1, c.createSchedule(c.names["last"], time.Now().UTC().Add(20*time.Second).Format("at(2006-01-02T15:04:05)"), c.text(size))
 			},
 			change: func(c *tenant) int {
-				if c.names["last"] == "" || remove(c, c.names["last"]) != nil { // it has fired
+				if c.names["last"] == "" || remove(c, c.names["last"]) != nil { // the schedule has already fired
 					return 0
 				}
 				return 1

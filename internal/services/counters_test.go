@@ -25,8 +25,8 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// counters is a complete service. Clients increment named counters, and the leader marks each
-// counter as checked. A real service exports these five parts, and services.All puts them together.
+// counters returns a complete example service. Clients increment named counters, and the leader marks each counter as
+// checked. A real service exports these five parts, and services.All assembles them.
 func counters() services.Service {
 	return services.Service{
 		State: counterMachine(), API: counterAPI(), Admin: counterAdmin, Metrics: counterMetrics(),

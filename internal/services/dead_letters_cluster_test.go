@@ -80,7 +80,7 @@ func TestFunctionTargetSurvivesFailoverAndRestore(t *testing.T) {
 		"EXHAUSTED_RETRY_CONDITION", "MaximumRetryAttempts", "RETRY_ATTEMPTS", "2")
 	c = survivor.ruleClient()
 	c.wantAttributes(c.awaitOne("dead"), want)
-	if calls.Load() < 3 { // a failover repeats a call that is running
+	if calls.Load() < 3 { // may be more, because a failover repeats a call in progress
 		t.Errorf("got %d calls, want 3", calls.Load())
 	}
 

@@ -125,7 +125,7 @@ func (c *ruleClient) wantOne(queue string) sqstypes.Message {
 	return got[0]
 }
 
-// wantAttributes compares all attributes, and computes their digest as the SQS developer guide describes.
+// wantAttributes checks all message attributes, and their MD5 digest as the SQS developer guide defines it.
 func (c *ruleClient) wantAttributes(m sqstypes.Message, want map[string]string) {
 	c.t.Helper()
 	got, encoded := map[string]string{}, []byte(nil)
@@ -158,10 +158,10 @@ type targetBroker struct {
 	*testbroker.Broker
 	newTerm chan struct{} // restarts the delivery worker, as a failover does
 
-	redriveRecords atomic.Int64 // proposed in redrive steps
+	redriveRecords atomic.Int64 // number of records proposed by redrive steps
 
 	mu     sync.Mutex
-	status int // of the function's responses
+	status int // HTTP status that the function returns
 	calls  []functionCall
 }
 
@@ -198,7 +198,7 @@ func withTargets(t *testing.T, test func(b *targetBroker)) {
 	})
 }
 
-// terms ends a worker's term, and starts another, whenever next gets a value.
+// terms wraps a worker, and restarts it as if in a new Raft term whenever next receives a value.
 type terms struct {
 	worker.Worker
 	next <-chan struct{}
@@ -226,7 +226,7 @@ func (b *targetBroker) call(_ context.Context, r delivery.Request) delivery.Resu
 	return delivery.Result{Class: classes[b.status/100], Status: b.status}
 }
 
-// respond sets the function's status, and returns and forgets its calls so far.
+// respond sets the HTTP status that the function returns. It returns the calls so far and clears them.
 func (b *targetBroker) respond(status int) (calls []functionCall) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -259,7 +259,7 @@ func (b *targetBroker) progress(name string) (p sns.RedriveProgress) {
 	return p
 }
 
-// redrive redrives the dead letters of a rule's or schedule's target, and checks how that ends.
+// redrive redrives the dead letters of a rule's or schedule's target, and checks the final progress.
 func (b *targetBroker) redrive(name string, want sns.RedriveProgress) {
 	b.t.Helper()
 	b.apply(sns.StartRedrive{Subscription: b.key(name)})
@@ -293,7 +293,7 @@ func (b *targetBroker) scheduleInAMinute(destination, input string) {
 	}))
 }
 
-// ruleFailure is the attributes of a rule's dead letter, with further names and values in pairs.
+// ruleFailure returns the expected attributes of a rule's dead letter. more adds alternating names and values.
 func (c *ruleClient) ruleFailure(rule, destination, code, message string, more ...string) map[string]string {
 	attributes := map[string]string{"RULE_ARN": c.arn("events", "rule/"+rule), "TARGET_ARN": destination, "ERROR_CODE": code, "ERROR_MESSAGE": message}
 	for pair := range slices.Chunk(more, 2) {
@@ -306,7 +306,7 @@ func TestDeniedRuleIsDeadLetteredAndRedrivenToItsTargetOnly(t *testing.T) {
 	withTargets(t, func(b *targetBroker) {
 		queue := b.createQueue("q", nil)
 		b.admit("q", "allowed")
-		b.admit("dead", "other") // a dead-letter queue is authorized when it is set
+		b.admit("dead", "other") // access to a dead-letter queue is checked when it is configured, not on delivery
 		b.putRule("allowed", queue, eventtypes.Target{})
 		b.putRule("denied", queue, eventtypes.Target{})
 		b.putRule("role", queue, eventtypes.Target{RoleArn: new("arn:aws:iam::" + b.account + ":role/r")})
@@ -321,7 +321,7 @@ func TestDeniedRuleIsDeadLetteredAndRedrivenToItsTargetOnly(t *testing.T) {
 		b.wantAttributes(letter, b.ruleFailure("denied", queue, "NO_PERMISSIONS", "denied by the queue's policy"))
 
 		b.admit("q", "allowed", "denied")
-		b.redrive("denied", sns.RedriveProgress{Skipped: 1}) // it is in flight
+		b.redrive("denied", sns.RedriveProgress{Skipped: 1}) // the dead letter is in flight
 		time.Sleep(time.Minute)
 		b.redrive("allowed", sns.RedriveProgress{Foreign: 1})
 		b.redrive("denied", sns.RedriveProgress{Moved: 1})
@@ -334,7 +334,7 @@ func TestDeniedRuleIsDeadLetteredAndRedrivenToItsTargetOnly(t *testing.T) {
 }
 
 func TestRedriveReachesEveryKindOfDestination(t *testing.T) {
-	const events = 25 // more than one step takes
+	const events = 25 // more than one redrive step handles
 	withTargets(t, func(b *targetBroker) {
 		ctx, same := b.t.Context(), new(`"same"`)
 		createDestinations := func() {
@@ -450,7 +450,7 @@ func TestFunctionTargetFollowsItsRetryPolicy(t *testing.T) {
 		name          string
 		status        int
 		retries, age  int32
-		delays        []time.Duration // in seconds
+		delays        []time.Duration // expected retry delays, in seconds
 		deadAfter     time.Duration
 		code, message string
 		more          []string
@@ -550,7 +550,7 @@ func TestDeliveriesToTargetsThatLeaveNoMessageAreCounted(t *testing.T) {
 }
 
 func TestDeadLetterBehindThoseOfManyOtherSchedulesIsRedriven(t *testing.T) {
-	const others = 1500 // more than a queue searches through for one command
+	const others = 1500 // more messages than one command scans in a queue
 	withTargets(t, func(b *targetBroker) {
 		queue := b.arn("sqs", "q")
 		for i := range others {

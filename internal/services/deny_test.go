@@ -38,7 +38,7 @@ func (n *denyNode) upgrade() {
 	n.T.Fatal("the state version did not advance")
 }
 
-// whatPredatesDeny describes all that decides whether a Deny spares something.
+// whatPredatesDeny formats all the flags that exempt a resource from a Deny because it predates enforcement.
 func whatPredatesDeny(m *raftfsm.Machine) (text string) {
 	m.View(func(v raftfsm.View) {
 		text = fmt.Sprint(v.Queues().PolicyPredatesDeny(sqs.QueueKey{Account: account, Name: "guarded"}), v.Topics().PolicyPredatesDeny(sns.TopicKey{Account: account, Name: "guarded"}))
@@ -74,7 +74,7 @@ func TestStoredDenySparesWhatPredatesDenyUntilEitherIsWrittenAgain(t *testing.T)
 	forEachDenyContract(t, func(t *testing.T, c denyContract) {
 		for _, p := range c.deliveries {
 			for _, written := range []string{"policy", "path"} {
-				if !p.sparedIfPredating || written == "path" && p.arrived != nil { // nobody may write a mapping that denies everybody
+				if !p.sparedIfPredating || written == "path" && p.arrived != nil { // a mapping cannot be written while its queue denies everyone
 					continue
 				}
 				runDenyNode(t, p.name+" then "+written, 5, func(n *denyNode) {
@@ -242,7 +242,7 @@ func TestDenyOfAFunction(t *testing.T) {
 				n.T.Errorf("%s, which calls the same URL: got %v", arn, err)
 			}
 		}
-		n.Must(nil, denied.subscribeFunction(guardedFunction+":own")) // it has a URL of its own
+		n.Must(nil, denied.subscribeFunction(guardedFunction+":own")) // allowed, because this alias has its own URL
 
 		n.Must(nil, n.createMapping(guardedFunction))
 		n.Must(nil, denied.lambda(http.MethodPut, "/"+n.mapping(), `{"FunctionName":"guarded","Enabled":false}`))
@@ -403,7 +403,7 @@ func TestCostlyDenySpreadsFiringsOverEntries(t *testing.T) {
 	}
 }
 
-// costlyDeny takes hundreds of steps to match nothing.
+// costlyDeny returns the members of a Deny statement that takes hundreds of steps to evaluate and never matches.
 func costlyDeny(action string) string {
 	return `"Principal":"*","Action":"` + action + `","Condition":{"StringLike":{"aws:SourceArn":[` + strings.Repeat(`"*a*0*x",`, 800) + `"x"]}}`
 }

@@ -64,7 +64,7 @@ func TestUserSeesOnlyPermittedAlarms(t *testing.T) {
 		"/alarm?name=mine&account=" + account: 200, "/alarm?name=secret&account=" + account: 403, "/alarm?name=theirs&account=" + other: 403,
 	} {
 		r, response := httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil), httptest.NewRecorder()
-		r.Header.Set("X-Forwarded-For", "192.0.2.1") // a local caller would be the operator
+		r.Header.Set("X-Forwarded-For", "192.0.2.1") // a local caller would be treated as the operator
 		credentials := aws.Credentials{AccessKeyID: userKey.ID, SecretAccessKey: userKey.Secret}
 		testenv.Must(t, v4.NewSigner().SignHTTP(t.Context(), credentials, r, fmt.Sprintf("%x", sha256.Sum256(nil)), admin.Service, "us-east-1", time.Now()))
 		m.admin.ServeHTTP(response, r)

@@ -55,7 +55,7 @@ type bufferSink struct {
 
 func (s bufferSink) Write(b []byte) (int, error) { return s.buffer.Write(b) }
 
-// restored returns another replica, from a snapshot of this one.
+// restored returns a new replica restored from a snapshot of r.
 func (r replica) restored() replica {
 	r.t.Helper()
 	var stored bytes.Buffer
@@ -67,7 +67,7 @@ func (r replica) restored() replica {
 	return next
 }
 
-// exported includes the body of every queued message.
+// exported returns an export of the state, including the body of every queued message.
 func exported(t *testing.T, m *raftfsm.Machine) string {
 	t.Helper()
 	var text strings.Builder
@@ -85,7 +85,7 @@ func ruleWithTargets(rule events.RuleKey, pattern string, targets ...events.Targ
 	}
 }
 
-// A restored replica has parsed no event yet, and must still get as far in each tick.
+// A restored replica has no parsed events cached, but must make the same progress in each tick as the original.
 func TestRestoreDuringTheFanOutOfEventsEqualsReplay(t *testing.T) {
 	const rules = 120
 	settings := raftfsm.DefaultSettings()
@@ -99,7 +99,7 @@ func TestRestoreDuringTheFanOutOfEventsEqualsReplay(t *testing.T) {
 		[]raftfsm.Command{raftfsm.Form{ClusterID: "test", Settings: settings}, createQueue(owner, "q"), events.CreateBus{BusKey: second}},
 		ruleWithTargets(events.RuleKey{Bus: second, Name: "all"}, `{"source":["shop"]}`, queue))
 	for i := range rules {
-		pattern := fmt.Sprintf(`{"detail":{"items":{"n":[{"numeric":[">=",%d]}]}}}`, 2*i) // the first half matches
+		pattern := fmt.Sprintf(`{"detail":{"items":{"n":[{"numeric":[">=",%d]}]}}}`, 2*i) // the first half of the rules match
 		forward := events.TargetConfig{Spec: target.Spec{ARN: second.ARN(scope)}}
 		setup = append(setup, ruleWithTargets(events.RuleKey{Bus: first, Name: fmt.Sprint("r", i)}, pattern, queue, transformed, forward)...)
 	}

@@ -40,7 +40,7 @@ const (
 	otherAccount = "222222222222"
 )
 
-// withoutPoller leaves transitions to the test, which calls member.settle.
+// withoutPoller returns all services without the Lambda poller. Tests finish transitions with member.settle.
 func withoutPoller() services.List {
 	list := services.All()
 	for i := range list {
@@ -94,7 +94,7 @@ func (m *member) settle() {
 	}
 }
 
-// send makes a request, signed unless the key is zero, and matches want with "STATUS ERROR-TYPE BODY".
+// send makes a request, signed unless key is zero. The pattern want must match "STATUS ERROR-TYPE BODY".
 func (m *member) send(key sigv4.Credentials, service, method, path, body, want string, header ...string) (document map[string]any) {
 	m.t.Helper()
 	r, err := http.NewRequestWithContext(m.t.Context(), method, m.api+path, strings.NewReader(body))
@@ -128,7 +128,7 @@ func mappingBody(queue, function string, members ...string) string {
 	return "{" + strings.Join(append([]string{`"EventSourceArn":"` + queuePrefix + queue + `"`, `"FunctionName":"` + function + `"`}, members...), ",") + "}"
 }
 
-// create returns the path of the new mapping.
+// create creates an event source mapping and returns its URL path.
 func (m *member) create(queue, function string, members ...string) string {
 	m.t.Helper()
 	return fmt.Sprint(mappingsPath, "/", m.rest("POST", mappingsPath, mappingBody(queue, function, members...), `^202 `)["UUID"])
@@ -460,7 +460,7 @@ func TestMappingsSurviveFailoverAndRestore(t *testing.T) {
 	members := startCluster(t, list)
 	members[0].seedLambda()
 	var paths []string
-	for i, function := range []string{"f", "g", "slow"} { // two of them forward
+	for i, function := range []string{"f", "g", "slow"} { // two of the three members forward to the leader
 		paths = append(paths, members[i].create("long", function, fmt.Sprintf(`"Enabled":%t,"Tags":{"a":"b"}`, i > 0)))
 	}
 	members[0].settle()

@@ -28,7 +28,7 @@ func (m *member) do(c raftfsm.Command, bodies ...[]byte) {
 	testenv.Must(m.t, cmp.Or(err, outcome.Err))
 }
 
-// mapQueue maps a queue with some messages to the function f, and returns a view of its statistics.
+// mapQueue fills a queue and maps it to the function f. It returns a getter for the mapping's statistics.
 func (m *member) mapQueue(url string, messages int) func() lambdaworker.MappingStats {
 	m.t.Helper()
 	queue := sqs.QueueKey{Account: account, Name: "q"}
@@ -85,7 +85,7 @@ func TestMappingAndSubscriptionShareTheConcurrencyOfAFunction(t *testing.T) {
 	}
 	url := emulator.URL + "/2015-03-31/functions/function/invocations"
 	m.do(raftfsm.SetSetting{Name: "lambda", Value: "f=" + url})
-	publish(0) // the first one waits for a signing key
+	publish(0) // the first publish waits for a signing key to be created
 	stats := m.mapQueue(url, each)
 	for i := 1; i < each; i++ {
 		publish(i)

@@ -26,11 +26,11 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// recorded is a broker in virtual time.
+// recorded is a broker in virtual time whose recorded metrics a test checks.
 type recorded struct {
 	*testbroker.Broker
 	t      *testing.T
-	minute metricstore.Minute // the last closed one
+	minute metricstore.Minute // most recent completed minute
 }
 
 func withRecorder(t *testing.T, test func(*testing.T, *recorded)) {
@@ -54,7 +54,7 @@ func withRecorder(t *testing.T, test func(*testing.T, *recorded)) {
 
 func (r *recorded) closeMinute() { r.minute, _ = r.AwaitMinute(r.t.Context(), r.minute) }
 
-// expect compares the sums of the last closed minute, for a resource given as DIMENSION=VALUE.
+// expect checks the metric sums of the last completed minute, for a resource given as DIMENSION=VALUE.
 func (r *recorded) expect(namespace, resource string, want map[string]string) {
 	r.t.Helper()
 	dimension, value, _ := strings.Cut(resource, "=")

@@ -19,7 +19,7 @@ import (
 
 const schedulerPrefix = "arn:aws:scheduler:us-east-1:" + account + ":"
 
-// scheduleBody defines a schedule in the group "g" that is not due.
+// scheduleBody returns the request body for a schedule in the group "g" that is due in the far future.
 func scheduleBody(target string, targetMembers ...string) string {
 	return `{"GroupName":"g","ScheduleExpression":"at(2199-01-01T00:00:00)","FlexibleTimeWindow":{"Mode":"OFF"},"Target":{` +
 		strings.Join(append(targetMembers, `"Arn":"`+target+`"`, `"RoleArn":"arn:aws:iam::`+account+`:role/r"`), ",") + "}}"
@@ -65,7 +65,7 @@ func TestSchedulerRequestsAreAuthorizedAndAudited(t *testing.T) {
 		m.scheduler(userKey, c.method, c.path, c.body, `^403 AccessDeniedException {"Message":"User: .* perform: `+c.action+` on resource: `+regexp.QuoteMeta(c.resource))
 		m.scheduler(sigv4.Credentials{}, c.method, c.path, c.body, `^403 MissingAuthenticationTokenException `)
 		m.allow(account, everything)
-		m.scheduler(userKey, c.method, c.path, c.body, allowed) // a creation or deletion also shows that the denied one had no effect
+		m.scheduler(userKey, c.method, c.path, c.body, allowed) // a successful create or delete also proves that the denied request had no effect
 	}
 
 	m.allow(account, `{"Effect":"Allow","Action":"scheduler:*","Resource":"*","Condition":{"StringEquals":{"aws:ResourceTag/team":"a"}}}`)
@@ -109,7 +109,7 @@ func TestSchedulerPathsAreSharedWithOtherProtocols(t *testing.T) {
 func TestPipesAreRejectedByName(t *testing.T) {
 	m := startLambda(t)
 	const rejected = `^400 .*ValidationException.*EventBridge Pipes is not supported by Holdfast`
-	for range 2 { // enforced, and then open
+	for range 2 { // first with access enforcement, then without
 		m.send(rootKey, "pipes", "GET", "/v1/pipes", "", rejected)
 		m.send(rootKey, "pipes", "POST", "/v1/pipes/p", `{"Source":"s"}`, rejected, "Content-Type", "application/json")
 		m.send(rootKey, "pipes", "POST", "/v1/pipes/p/start", "", rejected)
@@ -117,7 +117,7 @@ func TestPipesAreRejectedByName(t *testing.T) {
 		m.apply(raftfsm.SetSetting{Name: "access", Value: "open"})
 	}
 	const listed = `^200 .*/long`
-	for _, service := range []string{"sqs", "pipes"} { // without enforcement, any scope is accepted
+	for _, service := range []string{"sqs", "pipes"} { // without enforcement, a signature for any service is accepted
 		m.send(rootKey, service, "POST", "/v1/pipes", "Action=ListQueues", listed, "Content-Type", "application/x-www-form-urlencoded")
 		m.send(rootKey, service, "GET", "/v1/pipes?Action=ListQueues", "", listed)
 		m.send(rootKey, service, "POST", "/v1/pipes", "{}", listed, "X-Amz-Target", "AmazonSQS.ListQueues")
@@ -130,7 +130,7 @@ func TestSchedulesSurviveFailoverAndRestore(t *testing.T) {
 	members[0].seedLambda().scheduler(rootKey, "POST", "/schedule-groups/g", "", `^200 `)
 	members[1].scheduler(rootKey, "POST", "/schedules/s", scheduleBody(queuePrefix+"q"), `^200 `)
 	var want string
-	for i, m := range members { // each reads what another has just written
+	for i, m := range members { // each member reads what another has just written
 		input := fmt.Sprintf(`"Input":"%d"`, i)
 		m.scheduler(rootKey, "PUT", "/schedules/s", scheduleBody(lambdaPrefix+"function:f", input), `^200 `)
 		want = `^200 .*` + input

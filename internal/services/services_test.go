@@ -39,15 +39,15 @@ var (
 	userKey = sigv4.Credentials{ID: "AKIAUSER", Secret: "secret-of-the-user-key"}
 )
 
-// member is a node with its two ports, on a real disk and real sockets.
+// member is a node with its API and admin ports, on a real disk and real sockets.
 type member struct {
 	t     *testing.T
 	dir   string
 	node  *cluster.Node
-	api   string // URL
+	api   string // base URL of the API port
 	admin *admin.Port
 	audit *audit.Log
-	trail bytes.Buffer // complete once audit is closed
+	trail bytes.Buffer // audit log output; complete only after audit is closed
 }
 
 func listen(t *testing.T) net.Listener {
@@ -131,7 +131,7 @@ func (m *member) expect(key sigv4.Credentials, action, name, want string) {
 func TestAddedServiceIsReplicated(t *testing.T) {
 	list := append(services.All(), counters())
 	members := startCluster(t, list)
-	for i, m := range members { // two of them forward
+	for i, m := range members { // two of the three members forward to the leader
 		m.expect(rootKey, "GetCounter", "none", `^404 .*NotFound`)
 		m.expect(rootKey, "Increment", "a", fmt.Sprintf(`^200 {"Value":"%d"}`, i+1))
 	}

@@ -19,7 +19,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// tinyMemory lets definitions take 0.75 MiB, and unfinished fan-outs 0.5 MiB. The heap does not count.
+// tinyMemory limits definitions to 0.75 MiB and unfinished fan-outs to 0.5 MiB. The actual heap size is ignored.
 func tinyMemory(c *cluster.Config) { c.Memory, c.Buffers = 2<<20, func() int64 { return 1 << 40 } }
 
 func runTinyNode(t *testing.T, test func(n *admintest.Node, large, small *tenant)) {
@@ -87,7 +87,7 @@ func TestOnlyWhatGrowsDefinitionsIsThrottledAndTheErrorSaysWhy(t *testing.T) {
 		c.expectError(setFilter(`{"a":["1","2","3","4"]}`), `400 (?s:.*)Throttl(?s:.*)definitions`)
 
 		c.must(c.putInput("r", 100))
-		c.must(c.updateSchedule("s", "rate(1 day)", 10_000)) // the input takes no memory
+		c.must(c.updateSchedule("s", "rate(1 day)", 10_000)) // a schedule's input does not count as memory
 		c.must(c.putRule("default", "r", `{"source":["a"]}`))
 		c.must(setFilter(`{"a":["1"]}`))
 		c.must(c.putInput("r", 1))
@@ -116,7 +116,7 @@ func TestEveryMemberNamesTheAccountsDefinitions(t *testing.T) {
 		testenv.Must(t, outcome.Err)
 		return err
 	}
-	for i, m := range members { // two of them are followers
+	for i, m := range members { // two of the three members are followers
 		var err error
 		for j := 0; err == nil && j < 1000; j++ {
 			err = putRule(m, fmt.Sprint(i, "-", j))

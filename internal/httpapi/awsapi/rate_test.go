@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// watchedJSON calls a function before it parses a body.
+// watchedJSON is the JSON protocol with a hook, onRead, that runs before a request body is parsed.
 type watchedJSON struct {
 	awsapi.JSON
 	onRead func(*awsapi.Request)

@@ -18,7 +18,7 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// pathFormat takes its only parameter from the path, and writes JSON under a type of its own.
+// pathFormat reads its only parameter from the URL path, and writes JSON with a custom content type.
 type pathFormat struct{ awsapi.JSON }
 
 func (pathFormat) ContentType() string { return "text/toy" }

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// staleSettings is a follower that learns of the switch to enforcement only when it syncs.
+// staleSettings is a follower that sees that access enforcement was enabled only after it syncs.
 type staleSettings struct {
 	*cluster.Node
 	settings raftfsm.Settings

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/httpapi/wire"
 )
 
-// member begins a map whose only member is named v.
+// member is the start of a CBOR map, in hex, whose only key is "v".
 const member = "a1 6176"
 
 var conversions = []struct{ name, cbor, want string }{

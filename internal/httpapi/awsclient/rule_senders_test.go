@@ -14,7 +14,7 @@ import (
 func TestFirstPolicyWhenRulesCannotBeListed(t *testing.T) {
 	for _, tt := range []struct {
 		code, message string
-		requests      int // for two queues
+		requests      int // expected number of requests for two queues
 		fails         bool
 	}{
 		{"ServiceUnavailable", awsclient.OlderState, 1, false},

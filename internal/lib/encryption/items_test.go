@@ -12,7 +12,7 @@ import (
 
 func fixedKey() *Key { return must(ParseKey(bytes.Repeat([]byte{0xa7}, keySize))) }
 
-// The item was made with Python's cryptography package.
+// The ciphertext was generated with Python's cryptography package.
 func TestStoredItemStillDecrypts(t *testing.T) {
 	item := must(hex.DecodeString("000102030405060708090a0bd877eee45d45afd35c4af25f1d4bb7fd224ab9fa7f41e0af"))
 	got, err := fixedKey().Items("log").Decrypt(nil, item, 3<<20+5, 7, 1)

@@ -32,7 +32,7 @@ func TestSignalIsSentWhenTheCallerIsKilled(t *testing.T) {
 		release, err := startWatcher(pid, syscall.SIGTERM)
 		testenv.Must(t, err)
 		defer release()
-		testenv.Must(t, syscall.Kill(-os.Getpid(), syscall.SIGKILL)) // the whole group, as a terminal does
+		testenv.Must(t, syscall.Kill(-os.Getpid(), syscall.SIGKILL)) // signal the whole process group, as a terminal does
 		select {}
 	}
 	child := startChild(t)

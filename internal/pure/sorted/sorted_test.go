@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestSorted plays random changes to a list and to a slice, and checks that what
-// was frozen stays as it was.
+// TestSorted applies the same random changes to a List and to a slice as the model. It also checks that later changes
+// do not affect a frozen copy.
 func TestSorted(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	list := New(cmp.Compare[int])
@@ -17,7 +17,7 @@ func TestSorted(t *testing.T) {
 	for step := range 60_000 {
 		limit := 3000
 		if step%20_000 > 10_000 {
-			limit = 40 // shrinks
+			limit = 40 // shrink the list in this phase
 		}
 		v := r.IntN(3000)
 		i, found := slices.BinarySearch(model, v)

@@ -75,13 +75,13 @@ func TestWindowCausesAtMostOneTransition(t *testing.T) {
 	m := newMachine(t)
 	m.put("x")
 	first := m.evaluate("x", alarm)
-	m.Must(cloudwatch.TagAlarm{Key: key("x"), Set: []policy.Tag{{Key: "k"}}}) // no notification has tags
+	m.Must(cloudwatch.TagAlarm{Key: key("x"), Set: []policy.Tag{{Key: "k"}}}) // changing tags does not make the transition stale, as notifications contain no tags
 	equal(t, m.record(first), 1)
 	m.Must(cloudwatch.SetAlarmState{Transition: m.evaluate("x", ok)})
 	again := m.evaluate("x", alarm)
 	again.WindowEnd = first.WindowEnd
 	equal(t, m.record(again), 0)
-	again.WindowEnd++ // before the WindowEnd of SetAlarmState, which does not count
+	again.WindowEnd++ // still before the WindowEnd of SetAlarmState, which is ignored
 	equal(t, m.record(again), 1)
 }
 
@@ -105,7 +105,7 @@ func TestOnlyEvaluationsAreExemptFromBackpressureAndStorageQuotas(t *testing.T) 
 	m.Must(sns.CreateTopic{Topic: sns.TopicKey(key("pager"))})
 	m.put("x", "queue", "pager")
 	m.Must(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: own, Quotas: iam.StorageQuotas{Messages: 1}}}})
-	m.record(m.evaluate("x", alarm)) // its first message fills the account
+	m.record(m.evaluate("x", alarm)) // the first notification exhausts the account's quota
 	m.record(m.evaluate("x", ok))
 	m.Must(cloudwatch.SetAlarmState{Transition: m.evaluate("x", alarm)})
 	equal(t, m.events("x"), "Created StateChanged ActionSucceeded ActionSucceeded "+
@@ -126,7 +126,7 @@ func TestAllAlarmsChangeInBoundedBatches(t *testing.T) {
 		transitions = append(transitions, m.evaluate(strconv.Itoa(i), alarm))
 	}
 	m.Expect(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}}, cloudwatch.TooManyAlarms)
-	m.put("999", "t") // an update is accepted, and makes its transition stale
+	m.put("999", "t") // an update is accepted at the limit, and makes the alarm's pending transition stale
 	for i := range 10 {
 		transitions[i].Notification.Message = strings.Repeat("x", 100<<10)
 	}
@@ -180,7 +180,7 @@ func TestAlarmKeepsItsAccountAndRegion(t *testing.T) {
 	m.Must(cloudwatch.PutAlarm{Key: cloudwatch.Key{Account: other, Name: "x"}})
 	commands := []raftfsm.Command{raftfsm.SetSetting{Name: "region", Value: "eu-west-1"}, iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}}}}
 	for _, c := range commands {
-		m.Expect(c, " ") // any error
+		m.Expect(c, " ") // " " matches any error
 	}
 	m.Must(cloudwatch.DeleteAlarms{Account: other, Names: []string{"unknown", "x"}})
 	for _, c := range commands {
@@ -200,7 +200,7 @@ func TestHistoryIsDeletedWithItsAccount(t *testing.T) {
 		})
 		return n
 	}
-	m.Expect(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: "invalid"}}}, " ") // any error
+	m.Expect(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: "invalid"}}}, " ") // " " matches any error
 	equal(t, items(), 2)
 	m.Must(iam.Update{Changes: []iam.Change{iam.DeleteAccount{ID: other}, iam.CreateAccount{ID: other}}})
 	equal(t, items(), 0)

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/internal/services/cloudwatch"
 )
 
-// putSeries puts a datum into each series from first up to end, for an hour.
+// putSeries returns a command that adds a datum to each series in [first, end), with a retention of one hour.
 func putSeries(account, unit string, first, end int) cloudwatch.PutMetricData {
 	c := cloudwatch.PutMetricData{Batch: metricdata.Batch{Account: account}, Retention: time.Hour}
 	for i := first; i < end; i++ {
@@ -28,7 +28,7 @@ func TestSeriesLimitIsExactAndFreesItself(t *testing.T) {
 	equal(t, string(m.Section()) == before, true)
 
 	m.Now = m.Now.Add(time.Hour - time.Millisecond)
-	m.Must(putSeries(own, "None", limit-2, limit)) // one is renewed, and one is new
+	m.Must(putSeries(own, "None", limit-2, limit)) // renews one series and creates another
 	m.Expect(putSeries(own, "Count", 0, 1), cloudwatch.TooManySeries)
 	m.Expect(putSeries(other, "None", 0, 1), cloudwatch.TooManySeries)
 

@@ -16,7 +16,7 @@ import (
 
 const own, other = "000000000000", "222222222222"
 
-// machine is a state machine whose test writes the log.
+// machine is a state machine to which the test applies log entries directly.
 type machine struct{ *testmachine.Replica }
 
 func emptyMachine(t *testing.T) *machine {
@@ -34,7 +34,7 @@ func newMachine(t *testing.T) *machine {
 	return m
 }
 
-// bodies returns all stored bodies, which are numbered from 1.
+// bodies returns the concatenation of all stored message bodies. Body numbers start at 1.
 func (m *machine) bodies() (data []byte) {
 	m.View(func(v raftfsm.View) {
 		for number := uint64(1); ; number++ {
@@ -53,7 +53,7 @@ func key(name string) cloudwatch.Key { return cloudwatch.Key{Account: own, Name:
 
 func topicARN(name string) string { return "arn:aws:sns:us-east-1:" + own + ":" + name }
 
-// put puts an alarm that notifies the topics of ALARM and OK.
+// put creates or updates an alarm that notifies the topics when it enters ALARM or OK.
 func (m *machine) put(name string, topics ...string) {
 	m.T.Helper()
 	config := cloudwatch.Config{ActionsEnabled: true, Stat: metricdata.MetricStat{Metric: metricdata.Metric{Namespace: "n", Name: "m"}}}
@@ -69,7 +69,7 @@ func (m *machine) get(name string) (a *cloudwatch.Alarm) {
 	return a
 }
 
-// evaluate returns the transition of an evaluation in the next minute. Its message is "OLD>NEW".
+// evaluate advances the clock by a minute and returns a transition to state, with the message "OLD>NEW".
 func (m *machine) evaluate(name string, state cloudwatch.StateValue) cloudwatch.Transition {
 	a := m.get(name)
 	m.Now = m.Now.Add(time.Minute)
@@ -79,7 +79,7 @@ func (m *machine) evaluate(name string, state cloudwatch.StateValue) cloudwatch.
 	}
 }
 
-// record returns how many of the transitions were applied.
+// record submits the transitions and returns how many were applied.
 func (m *machine) record(transitions ...cloudwatch.Transition) int {
 	m.T.Helper()
 	return m.Must(cloudwatch.RecordTransitions{Transitions: transitions}).Result.(cloudwatch.Recorded).Applied
@@ -121,7 +121,7 @@ func (m *machine) subscribe(name string) {
 	})
 }
 
-// receive returns the publishes that a queue has newly received.
+// receive returns the SNS messages that have arrived in a queue since the last call.
 func (m *machine) receive(name string) (messages []sns.Message) {
 	m.T.Helper()
 	o := m.Must(sqs.ReceiveMessage{Queue: sqs.QueueKey(key(name)), MaxMessages: 10, VisibilityTimeout: 12 * time.Hour})

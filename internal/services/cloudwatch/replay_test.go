@@ -23,7 +23,7 @@ var record = flag.Bool("record", false, "write the log of TestReplayRecordedLog;
 var (
 	metric = metricdata.Metric{Namespace: "n", Name: "m", Dimensions: []metricdata.Dimension{{Name: "d", Value: "v"}}}
 	stat   = metricdata.MetricStat{Metric: metric, Period: 60, Stat: "Sum", Unit: "Count"}
-	// full sets every field.
+	// full is a PutAlarm command with every field set.
 	full = cloudwatch.PutAlarm{Key: key("full"), Reason: "new", Tags: []policy.Tag{{Key: "a", Value: "1"}}, Config: cloudwatch.Config{
 		Description: "d", ActionsEnabled: true, Stat: stat,
 		OKActions: []string{topicARN("t")}, AlarmActions: []string{topicARN("t.fifo"), topicARN("missing")}, InsufficientDataActions: []string{topicARN("i")},

@@ -15,7 +15,7 @@ func (m *machine) activateShares() { m.Must(raftfsm.SetVersion{Version: share.Ve
 
 func TestAccountKeepsItsShareOfSeries(t *testing.T) {
 	m := newMachine(t)
-	m.Must(putSeries(own, "None", 0, cloudwatch.MaxSeries)) // the state does not know whose these are
+	m.Must(putSeries(own, "None", 0, cloudwatch.MaxSeries)) // shares are not active yet, so no owner is recorded
 	m.activateShares()
 	m.Must(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: other}}})
 	m.Expect(putSeries(other, "None", 0, 51), cloudwatch.TooManySeries)

@@ -282,7 +282,7 @@ func TestReplayRecordedLog(t *testing.T) {
 }
 
 func everyCommand(t *testing.T) [][]byte {
-	m := newMachine(t, 4) // the first entry has all settings, and their encoding in version 4 is final
+	m := newMachine(t, 4) // the first entry contains all settings, whose version 4 encoding no longer changes
 	m.Expect(raftfsm.SetVersion{Version: 5}, "")
 	for _, scenario := range []func(*machine){transitions, accounts, timeouts, pauses} {
 		scenario(m)

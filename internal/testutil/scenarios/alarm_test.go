@@ -40,7 +40,7 @@ func (p pager) call(action string, in map[string]any, out any) {
 	}
 }
 
-// watch creates an alarm that pages at the first minute above the threshold.
+// watch creates an alarm that notifies the pager as soon as the metric exceeds threshold for one minute.
 func (p pager) watch(alarm, namespace, metric, queue string, threshold float64) {
 	p.t.Helper()
 	p.call("PutMetricAlarm", map[string]any{
@@ -74,9 +74,9 @@ func (p pager) expectOK(alarm string) {
 	expectExactly(p.t, "state of the alarm "+alarm, out.MetricAlarms[0].StateValue, "OK")
 }
 
-// The article's Part 5. An order fails for hours, and is then moved to a dead-letter queue. As at AWS,
-// an alarm on the queue's age misses the first, and one on the dead-letter queue's sends misses the
-// second. Alarms on Holdfast's count of poison messages and on the dead-letter queue's depth see them.
+// Part 5 of the article "Queues & Delivery Semantics": an order fails for hours and is then dead-lettered. As on AWS,
+// an alarm on the queue's age misses the failures, and an alarm on sends to the dead-letter queue misses the move.
+// Alarms on Holdfast's poison message count and on the dead-letter queue's depth detect the two events.
 func TestAlarmsOnAnOrderThatKeepsFailing(t *testing.T) {
 	const (
 		orders, dead = "fulfil", "fulfil-dlq"
@@ -129,7 +129,7 @@ func TestAlarmsOnAnOrderThatKeepsFailing(t *testing.T) {
 		p.expectOK("age")
 		p.expectOK("sent")
 
-		// The silent alarms do work, for an order that nobody receives and for a real send.
+		// The two alarms that stayed silent do fire for an order that is never received, and for a direct send.
 		send(orders)
 		send(dead)
 		time.Sleep(maxAge + 2*time.Minute)

@@ -11,19 +11,19 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// A sale sends 100 orders a second for ten minutes, and then 15, to consumers that finish 79. The article
-// computes a backlog of 21 × 600 = 12,600, whose oldest order is 126 s old and ages on to 160 s at second
-// 760. Its run peaks at 166 s.
+// A sale sends 100 orders per second for ten minutes, then 15 per second, to consumers that finish 79 per second. The
+// article computes a backlog of 21 × 600 = 12,600. The oldest order is then 126 s old, and the age keeps rising to 160
+// s at second 760. The article's own run peaks at 166 s.
 //
-// The capacity is really 40 / 0.508 s = 78.7, which adds 160 orders. A mapping also needs some seconds to
-// ramp up to 40 calls, which adds up to 280. The arrivals vary by sqrt(60,000) = 245. So the tolerance is
-// 10%: those 440 orders and three standard deviations. The ages are proportional to the backlog.
+// The real capacity is 40 / 0.508 s = 78.7, which adds 160 orders. The mapping's ramp-up to 40 calls adds up to 280.
+// Arrivals vary by sqrt(60,000) = 245. The tolerance is therefore 10%: those 440 orders plus three standard deviations.
+// The ages are proportional to the backlog.
 func TestBacklogKeepsAgingAfterABurst(t *testing.T) {
 	testenv.RequireAll(t)
 	pollertest.Run(t, pollertest.Options{}, func(t *testing.T, l *pollertest.Leader) {
 		const burst, after = 10 * time.Minute, 5 * time.Minute
 		l.Set("lambda-concurrency", strconv.Itoa(2*slots))
-		// A slot is also taken while the receive and the delete commit.
+		// The receive and delete commits also occupy a concurrency slot, so subtract them from pickTime.
 		q, f := l.CreateQueue("orders", 60, maxReceiveCount), l.AddFunction("pick", pollertest.Takes(pickTime-2*pollertest.CommitTime))
 		q.Map(f, lambda.Config{BatchSize: 1, MaximumConcurrency: slots})
 		var producer sync.WaitGroup

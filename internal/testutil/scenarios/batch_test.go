@@ -13,20 +13,20 @@ import (
 
 const batchSize = 10
 
-// onError is what a function does about a record that fails.
+// onError is how a function handles a record that fails.
 type onError int
 
 const (
-	throw   onError = iota // it fails the invocation, and skips the remaining records
-	swallow                // it goes on, and returns an empty batchItemFailures
-	report                 // it goes on, and returns the record's ID
+	throw   onError = iota // fail the invocation and skip the remaining records
+	swallow                // continue, and return an empty batchItemFailures
+	report                 // continue, and return the record's ID in batchItemFailures
 )
 
-// batchResult counts orders.
+// batchResult counts the orders that were dead-lettered or lost.
 type batchResult struct{ Dead, Lost int }
 
-// runBatch delivers one batch that has the bad order at a position. It also returns how often a healthy
-// order was picked again.
+// runBatch delivers one batch with the bad order at the given position. repeats is the number of times that healthy
+// orders were processed again.
 func runBatch(t *testing.T, style onError, position int) (r batchResult, repeats int) {
 	pollertest.Run(t, pollertest.Options{}, func(t *testing.T, l *pollertest.Leader) {
 		l.Set("lambda-timeout", "15s")
@@ -72,13 +72,13 @@ func runBatch(t *testing.T, style onError, position int) (r batchResult, repeats
 			picked[order] = true
 		}
 		r.Dead = q.DeadLetters.Len()
-		r.Lost = max(0, batchSize-r.Dead-len(picked)) // with throw, picked orders are dead letters too
+		r.Lost = max(0, batchSize-r.Dead-len(picked)) // with throw, orders that were processed are also dead-lettered
 	})
 	return r, repeats
 }
 
-// The results are the article's, wherever the bad order is in the batch. A function that throws picks the
-// orders before it five times, which is 4 × 4.5 = 18 repeats on average.
+// The results match the article's for every position of the bad order. A function that throws processes the orders
+// before the bad one five times, which is 4 × 4.5 = 18 repeats on average.
 func TestOneBadRecordInABatchOfTen(t *testing.T) {
 	for name, c := range map[string]struct {
 		style   onError

@@ -23,15 +23,15 @@ const (
 	fixTime = 6 * time.Minute
 )
 
-// One customer sends the bad order, a change to it, and another order, while 5,000 others keep ordering.
-// The results are the article's. It parks in the consumer's database; here the queue does that.
+// One customer sends the bad order, a change to it, and another order, while 5,000 others keep ordering. The results
+// match the article's, which parks messages in the consumer's database; here the queue parks them.
 func TestFailingHeadOfAMessageGroup(t *testing.T) {
 	const inOrder = badOrder + " slot-change o-7802"
 	for name, c := range map[string]struct {
 		attributes map[string]string
 		afterFix   func(*shop)
-		// What happens to the customer's messages:
-		minAttempts, maxAttempts int // of the bad order, before the fix
+		// Expected outcome for the blocked customer's messages:
+		minAttempts, maxAttempts int // attempts at the bad order before the fix
 		picked                   string
 	}{
 		"block": {
@@ -68,7 +68,7 @@ func TestFailingHeadOfAMessageGroup(t *testing.T) {
 					s.send(strconv.Itoa(others), fmt.Sprint("other-", random.IntN(5000)))
 				})
 				c.afterFix(s)
-				time.Sleep(time.Minute) // for the redrive
+				time.Sleep(time.Minute) // wait for the redrive
 				s.awaitEmpty()
 
 				w.mu.Lock()
@@ -83,7 +83,7 @@ func TestFailingHeadOfAMessageGroup(t *testing.T) {
 	}
 }
 
-// fifoWarehouse records the picks of the blocked customer, and how long the others wait.
+// fifoWarehouse records which of the blocked customer's orders are picked, and how long other customers wait.
 type fifoWarehouse struct {
 	fixedAt time.Time
 

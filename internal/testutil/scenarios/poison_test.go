@@ -19,9 +19,9 @@ import (
 	"holdfast.internal/work"
 )
 
-// latestRedelivery is the longest time between two receives that a visibility timeout separates. In the
-// article it is the timeout itself. Holdfast pads a timeout by 0.1% so that clock drift cannot end it early,
-// the long-poll queue looks at the clock every 25 ms, and the receive must commit.
+// latestRedelivery returns the longest time between two receives of a message. In the article this equals the
+// visibility timeout. Holdfast pads the timeout by 0.1% so that clock drift cannot end it early, the long-poll queue
+// checks the clock every 25 ms, and the receive must commit.
 func latestRedelivery(visibility time.Duration) time.Duration {
 	return visibility + visibility/1000 + time.Millisecond + 25*time.Millisecond + pollertest.CommitTime
 }
@@ -31,8 +31,8 @@ func expectDeliveries(t *testing.T, f *pollertest.Function, during, visibility t
 	expect(t, "deliveries", len(f.Calls()), 1+int(during/latestRedelivery(visibility)), int(during/visibility))
 }
 
-// failsAfter is a function that always fails. The tests that use it run a mapping, because that leaves
-// a failed message to its visibility timeout as the article's consumer does. Package work backs off.
+// failsAfter returns a handler that always fails after d. Its tests use an event source mapping, which, like the
+// article's consumer, lets a failed message wait out its visibility timeout. Package work would back off.
 func failsAfter(d time.Duration) pollertest.Handler {
 	return func(ctx context.Context, _ pollertest.Call) delivery.InvokeResult {
 		ctxtime.Sleep(ctx, d)
@@ -40,8 +40,8 @@ func failsAfter(d time.Duration) pollertest.Handler {
 	}
 }
 
-// The article has 4 days / 30 s = 11,520 deliveries. Here they are 30.05 s apart, which makes 11,501.
-// Its attempts also overlap by 10 seconds, whereas a mapping ends a call before the visibility timeout.
+// The article counts 4 days / 30 s = 11,520 deliveries. Here they are 30.05 s apart, which gives 11,501. The article's
+// attempts also overlap by 10 s, whereas a mapping cancels a call before the visibility timeout.
 func TestHangingHandlerIsRetriedUntilTheMessageExpires(t *testing.T) {
 	const visibility = 30 * time.Second
 	retention := testenv.Size(t, 4*time.Hour, 4*time.Hour, 4*day) // a day of long polling costs 3 million timer ticks
@@ -88,12 +88,12 @@ func TestJitteredBackoffDeadLettersAfterThreeMinutes(t *testing.T) {
 	const (
 		added     = maxReceiveCount*0.5 + 0.2
 		deviation = 53.3 // sqrt((10² + 20² + 40² + 80² + 160²) / 12)
-		// The same for either percentile: sqrt(0.05 × 0.95) divided by the density there, 0.0026 per second.
+		// Standard deviation for either percentile: sqrt(0.05 × 0.95) / the density there (0.0026 per second).
 		percentileDeviation = 84
 	)
 	n := testenv.Size(t, 1000, 1000, 5000)
 	runShop(t, "orders", nil, func(t *testing.T, s *shop) {
-		s.consume(n, func(context.Context, *work.Message) error { // no order waits for a slot
+		s.consume(n, func(context.Context, *work.Message) error { // concurrency n, so that no order waits for a slot
 			time.Sleep(failTime)
 			return errWarehouse
 		})

@@ -23,11 +23,12 @@ import (
 	"holdfast.internal/work"
 )
 
-// The article's shop. Its consumers ask a warehouse system to pick each order.
+// Parameters of the shop in the article "Queues & Delivery Semantics". The shop's consumers call a warehouse system to
+// pick each order.
 const (
-	slots           = 40                     // orders that the consumers work on at a time
-	pickTime        = 508 * time.Millisecond // for a healthy order
-	failTime        = 5 * time.Second        // until the call for the bad order times out
+	slots           = 40                     // orders that the consumers process concurrently
+	pickTime        = 508 * time.Millisecond // time to pick a healthy order
+	failTime        = 5 * time.Second        // time until the call for the bad order times out
 	maxReceiveCount = 5
 	badOrder        = "o-7731"
 	day             = 24 * time.Hour
@@ -35,8 +36,8 @@ const (
 
 var errWarehouse = errors.New("the warehouse call failed")
 
-// ordersPerSecond is the shop's normal load, 15. The quicker tiers send less, because each order costs
-// several SDK calls and no result that uses this depends on the rate other than in proportion.
+// ordersPerSecond returns the shop's normal load, 15. The faster test tiers send fewer, because each order costs
+// several SDK calls, and the results depend on the rate at most proportionally.
 func ordersPerSecond(t *testing.T) float64 { return float64(testenv.Size(t, 1, 2, 15)) }
 
 func seeded() *rand.Rand { return rand.New(rand.NewPCG(1, 0)) }
@@ -60,7 +61,7 @@ func describe(m *raftfsm.Machine, queue sqs.QueueKey) (d sqs.QueueDescription) {
 	return d
 }
 
-// expect logs a result, and checks that it is from low to high.
+// expect logs a result and checks that it is in the range [low, high].
 func expect[T ~int | ~int64 | ~uint64 | ~float64](t *testing.T, what string, got, low, high T) {
 	t.Helper()
 	if got < low || got > high {
@@ -110,8 +111,8 @@ func runShop(t *testing.T, queue string, attributes map[string]string, test func
 	})
 }
 
-// consume starts a worker. Its defaults are the article's: a visibility timeout of 60 seconds with
-// heartbeats, and a backoff of 10 seconds that doubles.
+// consume starts a worker. Its defaults match the article: a 60-second visibility timeout with heartbeats, and an
+// exponential backoff that starts at 10 seconds.
 func (s *shop) consume(concurrency int, handler work.Handler) {
 	var ctx context.Context
 	ctx, s.stop = context.WithCancel(s.t.Context())
@@ -123,7 +124,7 @@ func (s *shop) consume(concurrency int, handler work.Handler) {
 	})
 }
 
-// send sends an order. Only a FIFO queue needs the customer.
+// send sends an order. customer is the message group ID, which only a FIFO queue needs.
 func (s *shop) send(order, customer string) {
 	in := &awssqs.SendMessageInput{QueueUrl: &s.orders.Name, MessageBody: &order}
 	if customer != "" {

@@ -21,9 +21,9 @@ const (
 	retryAfter   = time.Minute
 )
 
-// throttle is the result of a run. All orders are healthy.
+// throttle is the result of runThrottle. None of the orders in that run is a poison message.
 type throttle struct {
-	sent         []time.Duration // since the throttle began
+	sent         []time.Duration // send time of each order, relative to the start of throttling
 	picked, dead int
 }
 
@@ -34,8 +34,8 @@ func (r throttle) sentWithin(d time.Duration) (n int) {
 	return n
 }
 
-// runThrottle sends orders during the throttle, and waits until each is picked or dead-lettered.
-// onThrottle gives the handler's result for a 429.
+// runThrottle sends orders while the warehouse throttles, and waits until each is picked or dead-lettered. onThrottle
+// returns the handler's result for a 429.
 func runThrottle(t *testing.T, onThrottle func(*shop) error) (r throttle) {
 	rate := ordersPerSecond(t)
 	runShop(t, "orders", nil, func(_ *testing.T, s *shop) {
@@ -66,8 +66,8 @@ func (s *shop) setPausedUntil(value string) {
 	}
 }
 
-// An order of the first six minutes has all five receives during the throttle: 360 s × 15 = 5,400 dead
-// letters, and 5,374 and 5,421 in the article's runs. The count varies with the arrivals, by its square root.
+// Orders sent in the first six minutes use up all five receives during throttling: 360 s × 15 = 5,400 dead letters
+// (5,374 and 5,421 in the article's runs). The standard deviation is the square root of the count.
 func TestPlainVisibilityChangesDeadLetterHealthyOrders(t *testing.T) {
 	r := runThrottle(t, func(*shop) error { return work.RetryAfter(retryAfter, errWarehouse) })
 
@@ -78,13 +78,13 @@ func TestPlainVisibilityChangesDeadLetterHealthyOrders(t *testing.T) {
 	expect(t, "standard deviations from the prediction", (float64(r.dead)-predicted)/math.Sqrt(predicted), -3, 3)
 }
 
-// The article defers by sending a delayed copy, or pauses its consumers, and has no dead letters either.
-// Here a deferred message keeps its ID and age.
+// The article also avoids dead letters, by sending a delayed copy or by pausing its consumers. Unlike such a copy, a
+// message deferred here keeps its ID and age.
 func TestDeferralOrPauseOutlastsAThrottle(t *testing.T) {
 	for name, onThrottle := range map[string]func(*shop) error{
 		"defer":            func(*shop) error { return work.Defer(retryAfter, errWarehouse) },
 		"pause the worker": func(*shop) error { return work.Throttled(retryAfter, errWarehouse) },
-		// The one receive that meets the 429 counts.
+		// The one receive that gets the 429 still increments the receive count.
 		"pause the queue": func(s *shop) error {
 			s.setPausedUntil("forever")
 			time.AfterFunc(throttleTime, func() { s.setPausedUntil("0") })
@@ -99,7 +99,7 @@ func TestDeferralOrPauseOutlastsAThrottle(t *testing.T) {
 	}
 }
 
-// A function only has to pass the 429 on. At AWS, each throttled invocation would count as a receive.
+// The function only has to return the 429. On AWS, each throttled invocation would count as a receive.
 func TestMappingOutlastsAThrottle(t *testing.T) {
 	pollertest.Run(t, pollertest.Options{}, func(t *testing.T, l *pollertest.Leader) {
 		began := time.Now()

@@ -13,7 +13,7 @@ import (
 
 var gap = math.NaN()
 
-// evaluation has one value for each minute up to 14:31, oldest first. Those above 3 breach.
+// evaluation returns an Evaluation with one value per minute up to 14:31, oldest first. Values above 3 breach.
 func evaluation(state cloudwatch.StateValue, filled int, values ...float64) Evaluation {
 	e := Evaluation{State: state, At: now, Filled: filled}
 	start := now - now%60_000

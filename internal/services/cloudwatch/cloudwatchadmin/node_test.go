@@ -36,7 +36,7 @@ type node struct {
 
 func withNode(t *testing.T, test func(*node)) {
 	synctest.Test(t, func(t *testing.T) {
-		b, err := testbroker.StartNode(func(c *cluster.Config) { c.DiskReserve, c.Memory = -1, 1<<40 }) // it has no disk, so no finding disk-low
+		b, err := testbroker.StartNode(func(c *cluster.Config) { c.DiskReserve, c.Memory = -1, 1<<40 }) // the node has no disk, so suppress the disk-low finding
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -45,7 +45,7 @@ func withNode(t *testing.T, test func(*node)) {
 			Node: b.Node, Metrics: admin.NewMetrics(), Logger: slog.New(slog.DiscardHandler), Access: admin.Access{TrustLoopback: true},
 			APIURL: func(string) string { return "" },
 		})}
-		time.Sleep(5 * time.Second) // until the node is ready
+		time.Sleep(5 * time.Second) // wait for the node to become ready
 		test(n)
 	})
 }
@@ -70,7 +70,7 @@ func (n *node) apply(text string) {
 	}
 }
 
-// expect returns the body of a GET, which must match each pattern after its status.
+// expect sends a GET and returns the response body. "STATUS BODY" must match every pattern.
 func (n *node) expect(path string, patterns ...string) string {
 	n.t.Helper()
 	request, response := httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil), httptest.NewRecorder()

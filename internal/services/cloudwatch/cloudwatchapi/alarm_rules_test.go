@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// startWithAlarmUser enforces access, and returns the root, a user, and a function that sets the user's policy.
+// startWithAlarmUser starts a node that enforces access. It returns root and user clients, and a policy setter.
 func startWithAlarmUser(t *testing.T) (root, user *fixture, setPolicy func(statements ...string)) {
 	root = startWithoutEvaluator(t, func(c *cluster.Config) { c.Seed.Access = raftfsm.PoliciesEnforce })
 	key := sigv4.Credentials{ID: "AKIAUSER", Secret: "secret-of-the-user-key"}

@@ -32,7 +32,7 @@ const (
 	pageOnAll = `"AlarmActions":["` + topicPrefix + `t"],"OKActions":["` + topicPrefix + `t"],"InsufficientDataActions":["` + topicPrefix + `t"]`
 )
 
-// alarmInput returns the smallest valid input of PutMetricAlarm. Members add to it or replace its own.
+// alarmInput returns a minimal PutMetricAlarm input. The given JSON members are added, or override the defaults.
 func alarmInput(name string, members ...string) string {
 	return "{" + strings.Join(append([]string{`"AlarmName":"` + name + `"`, onMetric, condition}, members...), ",") + "}"
 }
@@ -85,7 +85,7 @@ func (f *fixture) subscribeQueue() {
 		sns.Subscribe{Topic: topic, Protocol: sns.SQS, Owner: account, Endpoint: "arn:aws:sqs:us-east-1:" + account + ":t"})
 }
 
-// notifications returns what the queue t has newly received, in the order of publishing.
+// notifications returns the messages that have arrived in the queue t since the last call, in publish order.
 func (f *fixture) notifications() (messages []sns.Message) {
 	f.t.Helper()
 	var all []sqs.Received
@@ -289,7 +289,7 @@ func TestConcurrentStateChangesNameTheRightOldState(t *testing.T) {
 	var clients sync.WaitGroup
 	for _, state := range []string{"OK", "ALARM", "INSUFFICIENT_DATA"} {
 		clients.Go(func() {
-			for range 10 { // a request loses at most 20 races, which is fewer than the server's attempts
+			for range 10 { // each request can lose at most 20 races, fewer than the server's retry limit
 				if got := f.call("SetAlarmState", stateInput("a", state)); got.status != http.StatusOK {
 					t.Errorf("got %d %s", got.status, got.body)
 				}
@@ -331,7 +331,7 @@ func TestAlarmTags(t *testing.T) {
 	})
 }
 
-// startWithoutEvaluator is start for tests that make every transition themselves.
+// startWithoutEvaluator is like start, but runs no alarm evaluator, so the test makes every transition itself.
 func startWithoutEvaluator(t *testing.T, options ...func(*cluster.Config)) *fixture {
 	t.Helper()
 	list := services.All()

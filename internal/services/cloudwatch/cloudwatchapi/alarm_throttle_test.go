@@ -28,7 +28,7 @@ func TestAlarmNotifiesWhileSendsAreThrottled(t *testing.T) {
 			f.expect("PutMetricAlarm", input("GreaterThanThreshold"), "")
 			testenv.Must(t, f.node.Close())
 
-			runtime.GC() // a node measures the heap as of the last collection
+			runtime.GC() // the node reads the heap size measured by the last collection
 			f = start(t, configure, exhaust)
 			throttled := func() bool { return slices.Contains(f.node.Status().Held, reason) }
 			f.await("throttling", throttled)

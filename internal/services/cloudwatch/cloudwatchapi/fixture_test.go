@@ -112,11 +112,11 @@ type response struct {
 	status        int
 	header        http.Header
 	body          []byte
-	code, message string // of an error; the code is that of the Query protocol
-	json          string // of a success: compact, with sorted keys and RFC 3339 timestamps
+	code, message string // set for an error; code is the Query protocol's error code
+	json          string // set on success: compact JSON with sorted keys and RFC 3339 timestamps
 }
 
-// expect requires a success, and the document want unless that is empty.
+// expect calls an action that must succeed. Unless want is empty, the response must equal that JSON document.
 func (f *fixture) expect(action, input, want string) response {
 	f.t.Helper()
 	got := f.call(action, input)
@@ -139,7 +139,7 @@ func (f *fixture) expectError(action, input, code, message string) response {
 	return got
 }
 
-// call sends a request. Header has names and values in turn.
+// call encodes and sends a request. header holds alternating names and values.
 func (f *fixture) call(action, input string, header ...string) response {
 	f.t.Helper()
 	return f.send(action, f.encode(action, input), header...)
@@ -201,7 +201,7 @@ func (f *fixture) send(action string, body []byte, header ...string) response {
 	return got
 }
 
-// post sends any request, signed for a service unless the key is zero.
+// post sends a raw POST request, signed for service unless the fixture has no key.
 func (f *fixture) post(service, path string, body []byte, header ...string) response {
 	f.t.Helper()
 	r, err := http.NewRequestWithContext(f.t.Context(), http.MethodPost, f.url+path, bytes.NewReader(body))
@@ -252,7 +252,7 @@ func (f *fixture) formatJSON(document any) string {
 	return strings.TrimSpace(text.String())
 }
 
-// mapLeaves replaces the scalars of a document. Name is that of the closest member.
+// mapLeaves applies replace to every scalar in a document. name is the key of the closest enclosing member.
 func mapLeaves(name string, document any, replace func(name string, leaf any) any) any {
 	switch d := document.(type) {
 	case map[string]any:
@@ -303,7 +303,7 @@ type element struct {
 	Children []element `xml:",any"`
 }
 
-// value guesses the types that XML lacks. An empty element is an empty list.
+// value converts an XML element to a JSON value, guessing its type. An empty element becomes an empty list.
 func (e element) value() any {
 	if n, err := strconv.ParseFloat(e.Text, 64); err == nil && !math.IsNaN(n) && !math.IsInf(n, 0) {
 		return n

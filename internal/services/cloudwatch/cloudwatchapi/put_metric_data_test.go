@@ -16,12 +16,12 @@ import (
 	"holdfast.internal/sigv4"
 )
 
-// putInput is a request whose namespace is the name of the protocol.
+// putInput returns a PutMetricData input that uses the protocol's name as the namespace.
 func (f *fixture) putInput(data ...string) string {
 	return fmt.Sprintf(`{"Namespace":%q,"MetricData":[%s]}`, f.protocol, strings.Join(data, ","))
 }
 
-// expectStored compares "UNIT COUNT SUM MIN MAX" of each unit of a metric, over the hours around now.
+// expectStored checks a metric's recent data, formatted as "UNIT COUNT SUM MIN MAX" for each unit.
 func (f *fixture) expectStored(name, want string, dimensions ...metricstore.Dimension) {
 	f.t.Helper()
 	metric := metricstore.Metric{Account: account, Namespace: string(f.protocol), Name: name, Dimensions: dimensions}
@@ -158,7 +158,7 @@ func TestCustomMetricsSurviveRestartsWithoutCountingTwice(t *testing.T) {
 		f := start(t, func(c *cluster.Config) { c.DataDir = dir })
 		f.expect("PutMetricData", f.putInput(`{"MetricName":"m","Value":1}`), "")
 		f.expectStored("m", fmt.Sprint("None ", i, i, 1, 1))
-		if i == 2 { // later starts do not replay the first two
+		if i == 2 { // take a snapshot, so that later starts do not replay the first two puts
 			_, snapshot, err := f.node.OpenSnapshot(t.Context())
 			testenv.Must(t, err)
 			testenv.Must(t, snapshot.Close())

@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// startInBubble is start without disk and sockets. Its client cannot use CBOR.
+// startInBubble is like start, but uses no disk or sockets, for synctest. Its client does not support CBOR.
 func startInBubble(t *testing.T) *fixture {
 	c := cluster.Config{InMemory: store.NewInMemory(), Ephemeral: true, Memory: 1 << 40, Seed: raftfsm.DefaultSettings()}
 	c.Seed.Account = account

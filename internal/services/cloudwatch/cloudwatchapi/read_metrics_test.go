@@ -30,7 +30,7 @@ func pastOf(f *fixture) *past {
 	return &past{f.node.MetricStore(), now, now - 30, 1 << 40}
 }
 
-// put adds samples to a minute. Dimensions has names and values in turn.
+// put adds samples to the given minute. dimensions holds alternating names and values.
 func (p *past) put(name, unit string, minute int, values []float64, dimensions ...string) {
 	d := metricstore.Datum{Metric: metricstore.Metric{Account: account, Namespace: "shop", Name: name}, Unit: unit, Minute: p.zero + metricstore.Minute(minute)}
 	for pair := range slices.Chunk(dimensions, 2) {
@@ -43,7 +43,7 @@ func (p *past) put(name, unit string, minute int, values []float64, dimensions .
 	}
 }
 
-// at returns a time after the start of minute 0, as JSON.
+// at returns the time d after the start of minute 0, as a JSON string.
 func (p *past) at(d time.Duration) string {
 	return time.Unix(int64(p.zero)*60, 0).Add(d).UTC().Format(`"` + time.RFC3339 + `"`)
 }

@@ -50,7 +50,7 @@ func TestErrorsAreInTheProtocolOfTheRequest(t *testing.T) {
 		// The body of an unauthenticated request is not decompressed.
 		bomb := gzipped(make([]byte, 1<<20+1))
 		check(f.as(sigv4.Credentials{ID: rootKey.ID, Secret: "wrong"}).send(action, bomb, "Content-Encoding", "gzip"), 403, "SignatureDoesNotMatch", "")
-		if f.protocol != queryProtocol { // where only the signature can name the service
+		if f.protocol != queryProtocol { // an unsigned Query request does not identify its service
 			check(f.as(sigv4.Credentials{}).send(action, bomb, "Content-Encoding", "gzip"), 403, "MissingAuthenticationToken", "")
 		}
 		check(f.send(action, body, "Content-Encoding", "br"), 415, "UnsupportedMediaType", "gzip")

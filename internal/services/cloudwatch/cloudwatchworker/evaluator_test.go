@@ -71,7 +71,7 @@ func TestMetricMath(t *testing.T) {
 		c.put(config)
 		c.expect("12-2", "OAOA")
 		c.a.down.Store(true)
-		c.expect("22", "AA") // FILL does not fill what is unknown
+		c.expect("22", "AA") // FILL fills missing datapoints, but not unknown ones
 	})
 }
 
@@ -190,7 +190,7 @@ func TestGapInTheHistoryChangesNothing(t *testing.T) {
 				c.play(before)
 				c.b.down.Store(true)
 				state := c.play(during[:2])[1:]
-				c.elect(c.b) // its newest datapoints are from before the transition
+				c.elect(c.b) // b's newest datapoints predate the transition
 				c.expect(during, strings.Repeat(state, len(during)))
 				if got := c.b.Stats().Undecided; got != 1 {
 					c.t.Errorf("got %d undecided alarms, want 1", got)
@@ -208,7 +208,7 @@ func TestKnownMinutesOfAPeriodCanDecideIt(t *testing.T) {
 	for _, test := range []struct {
 		stat       string
 		comparison cloudwatch.Comparison
-		depths     string // after a gap of one minute
+		depths     string // one queue depth per minute, following a one-minute gap
 		want       string
 	}{
 		{"Maximum", cloudwatch.GreaterThan, "15111", "IAAAA"},

@@ -41,17 +41,17 @@ type testCluster struct {
 	endTerm func()
 
 	mu            sync.Mutex
-	notifications []cloudwatch.Notification // that were proposed
-	beforePropose func() error              // an error fails the proposal
+	notifications []cloudwatch.Notification // notifications proposed so far
+	beforePropose func() error              // optional hook; an error fails the proposal
 }
 
 type testNode struct {
 	*Evaluator
-	depth atomic.Int64 // negative: the series does not exist
+	depth atomic.Int64 // gauge value; negative if the series does not exist
 	down  atomic.Bool
 }
 
-// run starts a cluster in which a leads, and that has a complete history of ten minutes without data.
+// run runs test on a cluster led by node a, whose metric history starts with ten recorded but empty minutes.
 func run(t *testing.T, test func(*testCluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		services, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, cloudwatch.Service)
@@ -112,14 +112,14 @@ func (c *testCluster) propose(ctx context.Context, command raftfsm.Command) (raf
 	return c.machine.Commit(ctx, command)
 }
 
-// interceptOnce has f run before the next proposal.
+// interceptOnce arranges for f to run before the next proposal.
 func (c *testCluster) interceptOnce(f func() error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.beforePropose = f
 }
 
-// elect ends the term, and starts one of the node, if any.
+// elect ends the current term and makes n the leader. If n is nil, there is no leader.
 func (c *testCluster) elect(n *testNode) {
 	c.endTerm()
 	term, cancel := context.WithCancel(c.t.Context())
@@ -137,7 +137,7 @@ func (c *testCluster) do(command raftfsm.Command) {
 	}
 }
 
-// newConfig is an alarm on one minute with a depth above 3.
+// newConfig returns an alarm that fires when the depth exceeds 3 for one minute.
 func newConfig() cloudwatch.Config {
 	topic := []string{"arn:aws:sns:us-east-1:" + account + ":oncall"}
 	return cloudwatch.Config{
@@ -157,8 +157,8 @@ func (c *testCluster) alarm() (a *cloudwatch.Alarm) {
 	return a
 }
 
-// play lets a minute pass for each character of depths, which is a digit, or "-" for no data. It
-// returns the initial of the alarm's state after each.
+// play lets one minute pass for each character of depths: a digit is the gauge value, and "-" means no data. It returns
+// the first letter of the alarm's state after each minute.
 func (c *testCluster) play(depths string) (states string) {
 	for _, depth := range depths {
 		c.a.depth.Store(int64(depth - '0'))
@@ -176,8 +176,8 @@ func (c *testCluster) expect(depths, want string) {
 	}
 }
 
-// expectHistory compares the initials of the states that the alarm has entered, each followed by "!"
-// if it was published.
+// expectHistory checks the alarm's history. want has the first letter of each state entered, followed by "!" if a
+// notification was published.
 func (c *testCluster) expectHistory(want string) {
 	c.t.Helper()
 	var got strings.Builder

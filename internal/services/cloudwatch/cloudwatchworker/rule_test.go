@@ -11,10 +11,10 @@ import (
 
 var treatments = []cloudwatch.MissingData{cloudwatch.TreatAsMissing, cloudwatch.TreatAsIgnore, cloudwatch.TreatAsBreaching, cloudwatch.TreatAsNotBreaching}
 
-// markSymbols are those of AWS's documentation, in the order of the constants, and ? for unknown.
+// markSymbols has the symbol of each mark constant, in order: those of the AWS documentation, then ? for unknown.
 const markSymbols = "-0X?"
 
-// parseMarks reads periods, oldest first.
+// parseMarks parses space-separated mark symbols, oldest first, and returns the marks newest first.
 func parseMarks(text string) (periods []mark) {
 	for _, symbol := range slices.Backward(strings.Fields(text)) {
 		periods = append(periods, mark(strings.Index(markSymbols, symbol)))
@@ -26,7 +26,7 @@ func TestRuleTreatsMissingData(t *testing.T) {
 	for _, c := range []struct {
 		m       int
 		periods string
-		want    string // for each of treatments
+		want    string // expected state for each entry of treatments
 	}{
 		// The two tables in "Configuring how CloudWatch alarms treat missing data".
 		{3, "0 - X - X", "OK OK OK OK"},
@@ -39,7 +39,7 @@ func TestRuleTreatsMissingData(t *testing.T) {
 		{2, "0 - X - -", "OK OK ALARM OK"},
 		{2, "- - - - 0", "OK OK ALARM OK"},
 		{2, "- - - X -", "ALARM keep ALARM OK"},
-		// Its text on premature transitions.
+		// The examples of premature transitions on the same AWS page.
 		{3, "- - - - X", "keep keep ALARM OK"},
 		{3, "- - - X -", "keep keep ALARM OK"},
 		{3, "X - - - -", "ALARM keep ALARM OK"},
@@ -64,7 +64,7 @@ func TestRuleTreatsMissingData(t *testing.T) {
 	}
 }
 
-// possibleStates adds the result of each history that the periods could stand for.
+// possibleStates adds to states the rule's result for every way of filling in the unknown periods.
 func possibleStates(r rule, periods []mark, states map[cloudwatch.StateValue]bool) {
 	i := slices.Index(periods, unknown)
 	if i < 0 {

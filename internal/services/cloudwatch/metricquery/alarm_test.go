@@ -50,7 +50,7 @@ func TestAlarmDoesNotTrustWhatClientsSee(t *testing.T) {
 	}
 }
 
-// A node's first sample after a restart is late, so nearly every gap ends with one.
+// A node's first sample after a restart is late, so nearly every gap in the history ends with a late sample.
 func TestLateSampleDoesNotHideTheOtherMinutesOfItsPeriod(t *testing.T) {
 	for minutes, omitted := range map[int]int{15: 1, 300: metricstore.CoarsePeriod} {
 		h := newHistory(1)

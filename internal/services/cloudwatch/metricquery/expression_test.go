@@ -175,7 +175,7 @@ func repeatQuery(n int, query func(id string, i int) metricdata.Query) (queries 
 
 func TestCostIsBounded(t *testing.T) {
 	h := historyOf(strings.Repeat("1 ", 180))
-	// chain makes each query a function of the one before it.
+	// chain returns n queries, each computed from the previous query.
 	chain := func(n int, text, label string) []metricdata.Query {
 		return repeatQuery(n, func(id string, i int) metricdata.Query {
 			if i == 0 {

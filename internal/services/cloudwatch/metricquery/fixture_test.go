@@ -13,11 +13,11 @@ import (
 
 const (
 	account = "111111111111"
-	// epoch is the first recorded minute. It begins a block.
+	// epoch is the first recorded minute. It is aligned to a block of the metric store.
 	epoch metricstore.Minute = 30_000_000
 )
 
-// history records the metrics A, B and C of queues.
+// history is a metric store that records three metrics, A, B and C, for each queue.
 type history struct {
 	store  *metricstore.Store
 	schema *metricstore.Schema
@@ -26,7 +26,7 @@ type history struct {
 
 func newHistory(keep int) *history { return newHistoryOfKind(keep, metricstore.Gauge) }
 
-// newHistoryOfKind also declares a count of events for each metric, which only sizes use.
+// newHistoryOfKind returns a history of the given metric kind. Only size metrics use the extra count columns.
 func newHistoryOfKind(keep int, kind metricstore.Kind) *history {
 	schema := &metricstore.Schema{Name: "queues", Dimensions: []string{"QueueName"}, Keep: keep}
 	for i, name := range []string{"A", "B", "C"} {
@@ -40,7 +40,7 @@ func reading(queue string, a uint64) metricstore.Reading {
 	return metricstore.Reading{Account: account, Dimensions: []string{queue}, Backlog: a, Values: []uint64{a, 0, 0, 0, 0, 0}}
 }
 
-// add closes the current minute.
+// add records the readings for the current minute and advances to the next.
 func (h *history) add(readings ...metricstore.Reading) {
 	h.addSample(metricstore.Sample{}, 0, readings...)
 }
@@ -51,9 +51,9 @@ func (h *history) addSample(s metricstore.Sample, unknown uint32, readings ...me
 	h.now++
 }
 
-// historyOf records A, B and C of the queue "q" from texts in the notation of format.
+// historyOf records metrics A, B and C of the queue "q". Each column lists values; "-" is missing, "?" unknown.
 func historyOf(columns ...string) *history {
-	h := newHistoryOfKind(10, metricstore.SizeIncrement) // which can be missing
+	h := newHistoryOfKind(10, metricstore.SizeIncrement) // this kind of metric can have missing points
 	for i := range strings.Fields(columns[0]) {
 		r, unknown := reading("q", 0), uint32(0)
 		for c, column := range columns {
@@ -94,7 +94,7 @@ func expressionOf(id, text string) metricdata.Query {
 	return metricdata.Query{ID: id, Expression: text}
 }
 
-// withInputs returns the expression as "e", after the hidden queries m1, m2 and m3 for A, B and C.
+// withInputs returns the hidden queries m1, m2 and m3 for metrics A, B and C, and the expression as query "e".
 func withInputs(text string) []metricdata.Query {
 	return []metricdata.Query{statOf("m1", "A", sum, 60), statOf("m2", "B", sum, 60), statOf("m3", "C", sum, 60), returned(expressionOf("e", text))}
 }

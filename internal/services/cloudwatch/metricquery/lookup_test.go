@@ -37,7 +37,7 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-// Grafana splits the label at its separator, also if nothing matches.
+// Grafana splits the label at "|&|", so the separator must be present even if the search matches nothing.
 func TestSearchWithGrafanaLabel(t *testing.T) {
 	for name, want := range map[string]string{"A": "a|&|a; b|&|b; idle|&|idle", "None": "e|&|"} {
 		q := lookupOf(`REMOVE_EMPTY(SEARCH('{"AWS/SQS","QueueName"} MetricName="` + name + `"', 'Sum', 60))`)
@@ -77,7 +77,7 @@ func TestLookupsAmongManyQueues(t *testing.T) {
 	h.add(readings...)
 	h.add(readings...)
 
-	// Most queues have only the last minute, so an earlier total would be too low.
+	// Most queues have data only for the last minute, so a total for an earlier minute would be too low.
 	all := lookupOf(`SELECT SUM(A) FROM "AWS/SQS"`)
 	if got := evaluate(t, h.request(), all)[0]; format(got.Points) != "? 10000" || !got.NotRetained {
 		t.Errorf("SELECT: got %s, %+v", format(got.Points), got.Notes)

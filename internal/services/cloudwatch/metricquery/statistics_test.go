@@ -11,7 +11,7 @@ import (
 func TestStatisticsOverPeriods(t *testing.T) {
 	h := historyOf("9 1 5 - 2 - - 4 8")
 	r := h.request()
-	r.Range.Start, r.Range.End = epoch+1, epoch+8 // which cuts the last period short
+	r.Range.Start, r.Range.End = epoch+1, epoch+8 // the range ends in the middle of the last period
 	for stat, want := range map[string]string{sum: "6 2 - 4", average: "3 2 - 4", minimum: "1 2 - 4", maximum: "5 2 - 4", sampleCount: "2 1 - 1"} {
 		if got := evaluate(t, r, returned(statOf("m", "A", stat, 120)))[0]; format(got.Points) != want || got.Start(1) != epoch+3 {
 			t.Errorf("%s: got %s, with the second period at %d; want %s", stat, format(got.Points), got.Start(1)-epoch, want)
@@ -28,9 +28,9 @@ func TestRetentionTiers(t *testing.T) {
 		h.add(reading("q", 1))
 	}
 	for _, c := range []struct {
-		start, end  metricstore.Minute // before now
+		start, end  metricstore.Minute // requested range, in minutes before now
 		period      int
-		first       metricstore.Minute // before now
+		first       metricstore.Minute // expected first datapoint, in minutes before now
 		points, sum int
 	}{
 		{1440, 0, 60, metricstore.FineMinutes, metricstore.FineMinutes, metricstore.FineMinutes},

@@ -79,7 +79,7 @@ func TestRateKeepsItsRhythm(t *testing.T) {
 func TestCountCoversACentury(t *testing.T) {
 	first, last := utc(t, "2000-01-01T00:00"), utc(t, "2100-01-01T00:00")
 	minutes := uint64(last.Sub(first) / time.Minute)
-	for zone, want := range map[string]uint64{"UTC": minutes, "Europe/Berlin": minutes - 100*60} { // the repeated hours count once
+	for zone, want := range map[string]uint64{"UTC": minutes, "Europe/Berlin": minutes - 100*60} { // the hour that repeats each autumn counts only once
 		if got := mustParse(t, "cron(* * * * ? *)", zone).Count(first, last); got != want {
 			t.Errorf("%s: got %d, want %d", zone, got, want)
 		}

@@ -52,7 +52,7 @@ func (g generator) list(f field) (string, func(int) bool) {
 	return strings.Join(items, ","), func(v int) bool { return values[v] }
 }
 
-// days returns the fields for the day of the month and of the week.
+// days returns random day-of-month and day-of-week fields, and a predicate for the dates that they match.
 func (g generator) days() (day, weekday string, matches func(time.Time) bool) {
 	inMonth := func(date time.Time, days int) bool { return date.AddDate(0, 0, days).Month() == date.Month() }
 	nearest := func(isTarget func(time.Time) bool) func(time.Time) bool {
@@ -89,7 +89,7 @@ func (g generator) days() (day, weekday string, matches func(time.Time) bool) {
 	return "*", "?", func(time.Time) bool { return true }
 }
 
-// bruteForce watches a clock minute by minute, and returns when it first shows each matching time.
+// bruteForce steps through the range minute by minute, and returns the first instant of each matching local time.
 func bruteForce(from, to time.Time, zone *time.Location, onDate func(time.Time) bool, atTime func(hour, minute int) bool) (found []time.Time) {
 	var latest, date time.Time
 	var dateMatches bool
@@ -117,13 +117,13 @@ func TestCronAgreesWithBruteForce(t *testing.T) {
 		{"UTC", "2028-02-29T00:00"},
 		{"Europe/Berlin", "2027-03-28T01:00"},
 		{"Europe/Berlin", "2027-10-31T01:00"},
-		{"America/New_York", "2040-12-31T00:00"},    // the end of a leap year, beyond the zone's table
+		{"America/New_York", "2040-12-31T00:00"},    // the end of a leap year, beyond the zone's transition table
 		{"America/Havana", "2027-03-14T05:00"},      // midnight is skipped
 		{"America/Santiago", "2027-04-04T03:00"},    // the last hour of a day repeats
-		{"America/St_Johns", "2006-10-29T02:31"},    // from 00:01 back to the day before
-		{"Australia/Lord_Howe", "2027-04-03T15:00"}, // by 30 minutes
+		{"America/St_Johns", "2006-10-29T02:31"},    // the clock goes back from 00:01 to the previous day
+		{"Australia/Lord_Howe", "2027-04-03T15:00"}, // the clock shifts by 30 minutes
 		{"Australia/Lord_Howe", "2027-10-02T15:30"},
-		{"Antarctica/Troll", "2027-10-31T01:00"}, // by two hours
+		{"Antarctica/Troll", "2027-10-31T01:00"}, // the clock shifts by two hours
 		{"Pacific/Apia", "2011-12-30T10:00"},     // a whole day is skipped
 	}
 	occurrences := 0

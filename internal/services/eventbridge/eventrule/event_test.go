@@ -87,7 +87,7 @@ func TestExplainMarksTheKeysThatFail(t *testing.T) {
 	}
 }
 
-// retained is the heap that one result of a function keeps alive, in bytes.
+// retained returns the heap bytes that one result of build keeps alive.
 func retained(build func() any) int {
 	kept := make([]any, 100)
 	var before, after runtime.MemStats

@@ -31,7 +31,7 @@ func path(text string) eventrule.InputConfig {
 	return eventrule.InputConfig{Kind: eventrule.Path, Text: text}
 }
 
-// template declares each name as the path of that member of the detail.
+// template returns an input template in which each name is bound to the path $.detail.NAME.
 func template(text string, names ...string) eventrule.InputConfig {
 	c := eventrule.InputConfig{Kind: eventrule.Template, Text: text}
 	for _, name := range names {

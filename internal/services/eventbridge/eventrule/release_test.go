@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/internal/services/eventbridge/eventrule"
 )
 
-// Inputs and their steps are replicated. The digest was computed by running this test on the release
-// with state version 5. Never change it.
+// Target inputs and their step counts are replicated, so they must not change between releases. The digest comes from
+// running this test on the release with state version 5. Never change it.
 func TestInputsEqualStateVersion5(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(list ...string) string { return list[random.IntN(len(list))] }

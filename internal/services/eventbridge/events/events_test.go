@@ -192,7 +192,7 @@ func TestMemoryLimitRejectsOnlyGrowthOfThatAccount(t *testing.T) {
 func liveHeap() int {
 	var stats runtime.MemStats
 	runtime.GC()
-	runtime.GC() // empties the pools
+	runtime.GC() // the second collection empties sync.Pools
 	runtime.ReadMemStats(&stats)
 	return int(stats.HeapAlloc)
 }

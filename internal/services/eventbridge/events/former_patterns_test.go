@@ -14,7 +14,7 @@ func TestEventIsMatchedAgainstTheRuleAsItWasWhenAccepted(t *testing.T) {
 	m := newMachine(t)
 	m.Must(raftfsm.SetVersion{Version: 6})
 	m.createQueue("bulk")
-	for i := range sns.MaxSteps { // so that the rule's turn comes in a later entry
+	for i := range sns.MaxSteps { // filler rules, so that the real rule is evaluated in a later log entry
 		key := ruleKey(fmt.Sprint("bulk", i))
 		m.Must(patternRule(key))
 		m.Must(toQueues(key, "bulk"))
@@ -27,7 +27,7 @@ func TestEventIsMatchedAgainstTheRuleAsItWasWhenAccepted(t *testing.T) {
 	otherPattern.Config.Pattern = `{"source":["billing"]}`
 
 	for _, step := range []struct {
-		events int // that are accepted before the change
+		events int // number of events accepted before the change
 		change raftfsm.Command
 	}{
 		{1, events.SetRuleState{RuleKey: rule.RuleKey, State: events.Disabled}},

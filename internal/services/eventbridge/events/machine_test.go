@@ -27,7 +27,7 @@ const (
 
 var defaultBus = events.BusKey{Account: own, Name: events.DefaultBus}
 
-// machine is a replica with the real services that deliver. It keeps its log.
+// machine is a replica that includes the real destination services and records its log.
 type machine struct{ *testmachine.Replica }
 
 func emptyMachine(t *testing.T, service *fsm.Service) *machine {
@@ -39,13 +39,13 @@ func emptyMachine(t *testing.T, service *fsm.Service) *machine {
 	return m
 }
 
-// bootstrap starts at state version 4, because the encoding of its settings is final.
+// bootstrap starts the machine at state version 4, whose encoding of the settings no longer changes.
 func (m *machine) bootstrap() *machine {
 	m.Bootstrap(4)
 	return m
 }
 
-// newMachine has the queue q.
+// newMachine returns a machine that has the queue "q".
 func newMachine(t *testing.T) *machine { return newMachineWith(t, events.Service) }
 
 func newMachineWith(t *testing.T, service *fsm.Service) *machine {
@@ -55,7 +55,7 @@ func newMachineWith(t *testing.T, service *fsm.Service) *machine {
 	return m
 }
 
-// reject requires an error that contains want, and an unchanged state.
+// reject applies c, which must fail with an error that contains want and leave the state unchanged.
 func (m *machine) reject(c raftfsm.Command, want string) {
 	m.T.Helper()
 	before, targets := m.Section(), m.stats(defaultBus).Targets
@@ -67,7 +67,7 @@ func (m *machine) reject(c raftfsm.Command, want string) {
 	}
 }
 
-// state must not be used while an entry is applied.
+// state returns the service's state. The result must not be used while an entry is being applied.
 func (m *machine) state() (s *events.State) {
 	m.View(func(v raftfsm.View) { s = v.State(events.Name).(*events.State) })
 	return s
@@ -112,7 +112,7 @@ func scheduledRule(key events.RuleKey) events.PutRule {
 	return events.PutRule{RuleKey: key, Config: events.RuleConfig{Schedule: "rate(1 minute)", State: events.Enabled}}
 }
 
-// toQueues has a target for each queue, with its name as the ID.
+// toQueues returns a PutTargets command with a target for each queue. The queue's name is the target ID.
 func toQueues(key events.RuleKey, queues ...string) events.PutTargets {
 	c := events.PutTargets{RuleKey: key}
 	for _, name := range queues {

@@ -44,7 +44,7 @@ var (
 	}
 )
 
-// everyField leaves a rule that has fired once, and is postponed.
+// everyField sets every field of the state. It leaves a rule that has fired once and was then postponed.
 func everyField(m *machine) {
 	m.Must(fullBus)
 	m.Now++
@@ -104,7 +104,7 @@ func (m *machine) restored(snapshot raft.FSMSnapshot) *machine {
 	return restored
 }
 
-// wantSameState also compares what a restore derives.
+// wantSameState checks that two machines have equal state, including the data that a restore recomputes.
 func wantSameState(t *testing.T, got, want *machine) {
 	t.Helper()
 	describe := func(m *machine) (parts []any) {
@@ -159,7 +159,7 @@ func (m *machine) applyRandomCommand(random *rand.Rand) {
 func TestRestoredReplicaStaysEqualToOneThatReplays(t *testing.T) {
 	m, random := newMachine(t), rand.New(rand.NewPCG(1, 2))
 	for range 100 {
-		snapshot := m.snapshot() // written only after further changes
+		snapshot := m.snapshot() // the snapshot is persisted only after the changes below
 		m.Log = nil
 		for range 20 {
 			m.applyRandomCommand(random)

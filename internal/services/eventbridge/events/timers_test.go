@@ -55,7 +55,7 @@ func timerLifecycle(m *machine) {
 	m.Must(events.SetRuleState{RuleKey: key, State: events.Disabled})
 	m.wantTimer(clustertime.Never)
 	m.Must(events.SetRuleState{RuleKey: key, State: events.Enabled})
-	m.Now++ // an occurrence may have fired in the millisecond of the change
+	m.Now++ // the timer skips the millisecond of the change, in which it may already have fired
 	m.wantTimer(m.Now)
 	testenv.Must(m.T, m.fire(m.firings(timer.Invalid)))
 	m.wantTimer(m.Now + 1000)

@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// Only the last value of each event gives a rule what it needs, and the others differ from it at their far
-// end. Every delivery therefore proves that the whole event was read, whatever steps were charged for it.
+// In each event only the last value satisfies a rule, and the other values differ only at their end. Every delivery
+// therefore proves that the whole event was read, however many steps were charged for it.
 func TestBytesThatOneEntryReadsAreBounded(t *testing.T) {
 	testenv.RequireAll(t)
 	const rules, bound = 150, 16 << 20
@@ -22,7 +22,7 @@ func TestBytesThatOneEntryReadsAreBounded(t *testing.T) {
 	constant := eventrule.InputConfig{Kind: eventrule.Constant, Text: "1"}
 	for _, tt := range []struct {
 		name, condition, others, last string
-		input                         eventrule.InputConfig // # is the number of the rule
+		input                         eventrule.InputConfig // "#" is replaced by the rule's number
 	}{
 		{"equals-ignore-case", ignoringCase(upper + "1"), quoted(lower + "0"), quoted(lower + "1"), constant},
 		{"prefix ignoring case", `{"prefix":` + ignoringCase(upper+"1") + `}`, quoted(lower + "0"), quoted(lower + "1"), constant},

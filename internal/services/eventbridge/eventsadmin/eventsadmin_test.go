@@ -38,7 +38,7 @@ func (n node) createQueues(names ...string) {
 	}
 }
 
-// putRule takes BUS/RULE, and a pattern or a schedule.
+// putRule creates a rule with targets. path is BUS/RULE, and trigger is an event pattern or a schedule.
 func (n node) putRule(path, trigger string, targets ...types.Target) {
 	n.T.Helper()
 	bus, name, _ := strings.Cut(path, "/")
@@ -67,7 +67,7 @@ func (n node) put(bus, source string) {
 	}}))
 }
 
-// targetPath is the route of the first target of a rule of the default bus.
+// targetPath returns the admin API path of the first target of a rule on the default bus.
 func (n node) targetPath(rule string) string {
 	var list eventsadmin.RuleList
 	n.Decode("GET "+rulesPath+"?prefix="+rule, &list)
@@ -127,7 +127,7 @@ func TestCloudWatchCountsInvocationsByRuleName(t *testing.T) {
 			dimensions = append(dimensions, metricstore.Dimension{Name: "RuleName", Value: "r"})
 			return n.Metrics.Read(metricstore.Metric{Account: n.Account, Namespace: "AWS/Events", Name: name, Dimensions: dimensions}, minute, 1, 1)[0].Points[0].Sum
 		}
-		for range 2 { // the first minute of a series counts too
+		for range 2 { // both the first and the second minute of a series must be counted
 			n.put("default", "shop")
 			n.put("shop", "shop")
 			minute, _ = n.AwaitMinute(n.T.Context(), minute)

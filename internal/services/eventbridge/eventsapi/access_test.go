@@ -140,7 +140,7 @@ func TestConditionKeysOfAPattern(t *testing.T) {
 			`{"source":["shop"],"detail-type":["placed","\u0072efund"]}`:       false,
 			`{"source":["shop"],"$or":[{"detail-type":["refund"]},{"a":[1]}]}`: false,
 
-			// A rule uses every member, even if a later one has the same name.
+			// Matching uses every member of a pattern, even if a later member has the same key.
 			`{"source":["shop"],"$or":[{"source":["hr"]},{"a":[1]}],"$or":[{"b":[1]},{"c":[1]}]}`: false,
 			`{"source":["shop"],"detail-type":["refund"],"detail-type":{"a":[{"exists":false}]}}`: false,
 		} {
@@ -161,7 +161,7 @@ func TestBusAsATargetHasTheConditionKeysOfPutEvents(t *testing.T) {
 			{`"Bool":{"events:eventBusInvocation":"true"}`, "shop bank"},
 			{`"Bool":{"events:eventBusInvocation":"false"}`, "rule"},
 			{`"ForAnyValue:StringNotEquals":{"events:source":"shop"}`, "shop"},
-			{`"StringEquals":{"events:source":"bank"}`, "rule shop"}, // the events of a rule are not known yet
+			{`"StringEquals":{"events:source":"bank"}`, "rule shop"}, // PutTargets cannot know the sources of future events
 			{`"StringEquals":{"events:detail-type":"placed"}`, "rule"},
 		} {
 			user := c.as(ownAccount, fmt.Sprint("u", i), allowAll+`,{"Effect":"Deny","Action":"events:PutEvents","Resource":"$bus/b","Condition":{`+tt.deny+`}}`)

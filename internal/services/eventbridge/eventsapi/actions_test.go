@@ -99,7 +99,7 @@ func TestTargetsAreListedAsTheyWereGiven(t *testing.T) {
 	})
 }
 
-// pages returns the names on each page of a list, such as "a b|c".
+// pages follows the pagination of a list action, and returns the names with "|" between pages, as in "a b|c".
 func (c client) pages(action, members, list string) string {
 	c.t.Helper()
 	var pages []string
@@ -193,7 +193,7 @@ func (c client) putEvent(bus string) {
 	c.do("PutEvents", `{"Entries":[{"EventBusName":"`+bus+`","Source":"shop","DetailType":"placed","Detail":"{}"}]}`)
 }
 
-// expectBodies receives the messages of a queue, and compares their beginnings in sorted order.
+// expectBodies receives a queue's messages, and checks that the sorted bodies have the prefixes in want.
 func (c client) expectBodies(queue string, want ...string) {
 	c.t.Helper()
 	out, err := c.broker.SQS.ReceiveMessage(c.t.Context(), &sqs.ReceiveMessageInput{QueueUrl: &queue, MaxNumberOfMessages: 10, WaitTimeSeconds: 1})

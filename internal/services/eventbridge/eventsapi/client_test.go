@@ -39,7 +39,7 @@ type client struct {
 	t      *testing.T
 	broker *testbroker.Broker
 	sdk    *eventbridge.Client
-	config aws.Config // set by as
+	config aws.Config // set only for clients returned by the as method
 }
 
 func withClient(t *testing.T, test func(c client)) {
@@ -81,7 +81,7 @@ func (c client) as(account, name, statements string) client {
 	return c
 }
 
-// call returns the output without absent members and timestamps.
+// call invokes an action, and returns its output with unset members and timestamps removed.
 func (c client) call(action, input string) (output map[string]any, err error) {
 	c.t.Helper()
 	method := reflect.ValueOf(c.sdk).MethodByName(action)
@@ -130,7 +130,7 @@ func (c client) expect(action, input, output string) {
 	}
 }
 
-// reject requires an unchanged state, and an error "CODE: MESSAGE". In want, "..." stands for any text.
+// reject calls an action that must fail with want ("CODE: MESSAGE"; "..." matches any text) and change nothing.
 func (c client) reject(action, input, want string) {
 	c.t.Helper()
 	before := c.stored()
@@ -145,8 +145,8 @@ func (c client) reject(action, input, want string) {
 	}
 }
 
-// post sends what an SDK would not, and returns the status and the body of the response.
-// Without an action, it uses the Query protocol.
+// post sends a raw request that the SDK would not send, and returns the response's status and body. If action is empty,
+// it uses the Query protocol.
 func (c client) post(action, body string) string {
 	r, err := http.NewRequestWithContext(c.t.Context(), http.MethodPost, "http://holdfast.invalid/", strings.NewReader(body))
 	c.check(err)
@@ -172,7 +172,7 @@ func (c client) stored() string {
 	return state.String()
 }
 
-// listOf joins n items, each of which is the format with its index.
+// listOf returns a JSON array of n items, each made by formatting its index with format.
 func listOf(n int, format string) string {
 	items := make([]string, n)
 	for i := range items {

@@ -40,7 +40,7 @@ func (c client) must(_ any, err error) {
 	c.check(err)
 }
 
-// route makes a bus, and a queue of the same name that receives the bus's events from the source shop.
+// route creates a bus, and a queue of the same name that receives the bus's events whose source is "shop".
 func (c client) route(bus string) {
 	c.t.Helper()
 	if bus != "default" {
@@ -54,7 +54,7 @@ func (c client) addQueueRule(bus, name, pattern string, target types.Target) {
 	c.t.Helper()
 	ctx := c.t.Context()
 	target.Id, target.Arn = new("t"), new(queuePrefix+name)
-	target.RoleArn = new("arn:aws:iam::000000000000:role/r") // so that the queue needs no policy
+	target.RoleArn = new("arn:aws:iam::000000000000:role/r") // with a role, the queue needs no policy
 	c.createQueue(name)
 	c.must(c.sdk.PutRule(ctx, &eventbridge.PutRuleInput{EventBusName: &bus, Name: &name, EventPattern: &pattern}))
 	c.must(c.sdk.PutTargets(ctx, &eventbridge.PutTargetsInput{EventBusName: &bus, Rule: &name, Targets: []types.Target{target}}))
@@ -80,7 +80,7 @@ func describeError(err error) string {
 	return fmt.Sprint(err)
 }
 
-// put returns "ok" or the error for each entry, or only the error of the request.
+// put calls PutEvents and returns "ok" or the error for each entry, or a single error if the request failed.
 func (c client) put(entries ...putEntry) []string {
 	c.t.Helper()
 	out, err := c.sdk.PutEvents(c.t.Context(), &eventbridge.PutEventsInput{Entries: entries})
@@ -282,7 +282,7 @@ func TestPutEventsFailsTheRequestOnlyUntilABusHasAccepted(t *testing.T) {
 }
 
 func TestPutEventsIsThrottledUnderBackpressure(t *testing.T) {
-	runtime.GC() // which measures the live heap
+	runtime.GC() // update the live heap size that the node reads
 	synctest.Test(t, func(t *testing.T) {
 		b, err := testbroker.StartNode(func(c *cluster.Config) { c.Memory = 1 })
 		if err != nil {
@@ -345,7 +345,7 @@ func TestPutEventsAllocatesAboutAsOftenAsPublish(t *testing.T) {
 	})
 }
 
-// expensivePattern cannot be decided for expensiveDetail.
+// Matching expensivePattern against expensiveDetail exceeds the work limit.
 var (
 	expensivePattern = `{"detail":{"a":[` + strings.Repeat(`{"prefix":"p"},`, 200) + `"x"]}}`
 	expensiveDetail  = `{"a":[` + strings.Repeat("1,", 30_000) + `1]}`

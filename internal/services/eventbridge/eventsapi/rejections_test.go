@@ -184,7 +184,7 @@ func TestLimits(t *testing.T) {
 }
 
 func TestMemoryLimit(t *testing.T) {
-	testenv.RequireLong(t) // it fills the 256 MiB
+	testenv.RequireLong(t) // the test fills the whole 256 MiB limit
 	withClient(t, func(c client) {
 		targets := listOf(5, `{"Id":"%d","Arn":"$queue/q","InputTransformer":{"InputPathsMap":{"a":"$"},"InputTemplate":"\"`+strings.Repeat("<a>", 2700)+`\""}}`)
 		for i := range events.MaxRules {

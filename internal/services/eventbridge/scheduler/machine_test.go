@@ -32,7 +32,7 @@ func emptyMachine(t *testing.T, bodies raftfsm.Bodies) *machine {
 	return m
 }
 
-// bootstrap creates the queue "q". It begins in version 4, in which the encoding of settings is final.
+// bootstrap starts at state version 4, whose settings encoding is final, upgrades to 5 and creates the queue "q".
 func (m *machine) bootstrap() *machine {
 	m.T.Helper()
 	m.Bootstrap(4)
@@ -46,13 +46,13 @@ func newMachine(t *testing.T) *machine {
 	return emptyMachine(t, wal.NewBodies()).bootstrap()
 }
 
-// do is Do, and adds the details of a schedule.
+// do is like Do, but also supplies the body that holds a schedule's details.
 func (m *machine) do(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
 	m.T.Helper()
 	return m.Do(c, m.bodiesOf(c, bodies)...)
 }
 
-// expect is Expect, and adds the details of a schedule.
+// expect is like Expect, but also supplies the body that holds a schedule's details.
 func (m *machine) expect(c raftfsm.Command, want string, bodies ...[]byte) {
 	m.T.Helper()
 	m.Expect(c, want, m.bodiesOf(c, bodies)...)
@@ -67,7 +67,7 @@ func (m *machine) bodiesOf(c raftfsm.Command, bodies [][]byte) [][]byte {
 
 func (m *machine) pass(d time.Duration) { m.Now = m.Now.Add(d) }
 
-// state may be used outside a view, because a test has one goroutine.
+// state returns the scheduler's state. Using it outside a view is safe, because a test has only one goroutine.
 func (m *machine) state() (s *State) {
 	m.View(func(v raftfsm.View) { s = stateOf(v) })
 	return s
@@ -193,7 +193,7 @@ type memorySink struct {
 func (s *memorySink) Write(p []byte) (int, error) { return s.Buffer.Write(p) }
 func (*memorySink) Close() error                  { return nil }
 
-// restored returns a machine that has only a snapshot, and so only the bodies that were live.
+// restored returns a new machine restored from snapshot. It has only the bodies that were live in the snapshot.
 func (m *machine) restored(snapshot raft.FSMSnapshot) *machine {
 	m.T.Helper()
 	defer snapshot.Release()

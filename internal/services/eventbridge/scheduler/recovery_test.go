@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/wal"
 )
 
-// recoveringMachine isolates panics, as a node does.
+// recoveringMachine returns a machine that recovers from panics in a service, as a real node does.
 func recoveringMachine(t *testing.T, bodies raftfsm.Bodies) *machine {
 	t.Helper()
 	m := emptyMachine(t, wal.NewBodies())
@@ -46,7 +46,7 @@ func TestScheduleThatPanicsIsDisabledAndOthersFireOnce(t *testing.T) {
 	m.checkIndexes()
 }
 
-// panickingBodies panics when it is to store a message that contains "poison".
+// panickingBodies panics when asked to store a body that contains "poison".
 type panickingBodies struct{ raftfsm.Bodies }
 
 func (b panickingBodies) Append(number uint64, record []byte) {
@@ -56,7 +56,7 @@ func (b panickingBodies) Append(number uint64, record []byte) {
 	b.Bodies.Append(number, record)
 }
 
-// Each panic in package sns drops the pending deliveries of the whole group, so it must not be repeated.
+// A panic in package sns drops the whole group's pending deliveries, so the firing must not be retried.
 func TestDeliveryThatPanicsIsNotRetried(t *testing.T) {
 	m := recoveringMachine(t, panickingBodies{wal.NewBodies()})
 	poison, healthy := m.create(creation(keyIn(DefaultGroup, "poison"))).Key, m.create(functionCreation(keyIn(DefaultGroup, "healthy"))).Key

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// scenarios each begin with a new machine. The recorded log has all of them.
+// Each scenario starts with a new machine. The recorded log contains all scenarios.
 var scenarios = []struct {
 	name string
 	run  func(*machine)
@@ -46,7 +46,7 @@ func deliversOnce(m *machine) {
 	c.Firings[0].Missed = 3
 	m.expect(c, "", payloads...)
 	m.pass(time.Hour)
-	m.expect(c, "", payloads...) // as a new leader may propose it again
+	m.expect(c, "", payloads...) // a new leader may propose the same command again
 	m.wantMessages(1)
 	m.wantDue(key, next)
 	m.wantResult(key, Delivered)
@@ -82,7 +82,7 @@ func ignoresStaleFirings(m *machine) {
 func startsWithoutTheProposersClock(m *machine) {
 	for i, c := range []struct{ plannedAt, first, want clustertime.Time }{
 		{-5, 60, 60},
-		{5, 60, 0},  // the proposer's clock is ahead, so its plan may have skipped an occurrence
+		{5, 60, 0},  // the proposer's clock is ahead, so its first due time may have skipped an occurrence
 		{-9, -5, 0}, // the commit was slow
 	} {
 		put := creation(keyIn(DefaultGroup, fmt.Sprint(i)))
@@ -211,7 +211,7 @@ func recognizesRetries(m *machine) {
 	m.expect(creation(c.Key), ScheduleExists)
 	m.fireDue(clustertime.Never)
 	m.expect(c, "")
-	m.wantExists(c.Key, false) // or it would fire twice
+	m.wantExists(c.Key, false) // recreating the schedule would make it fire twice
 
 	deletion := DeleteSchedule{Key: c.Key, Token: 4}
 	for _, survives := range []bool{false, true} {

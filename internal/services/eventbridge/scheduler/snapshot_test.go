@@ -85,7 +85,7 @@ func TestTruncatedSectionIsRejected(t *testing.T) {
 	}
 }
 
-// checkIndexes compares what the state derives from its schedules with the schedules.
+// checkIndexes checks that the state's derived counts and indexes agree with its schedules.
 func (m *machine) checkIndexes() {
 	m.T.Helper()
 	s, count := m.state(), 0
@@ -176,7 +176,7 @@ func TestSnapshotAndLaterEntriesEqualTheWholeLog(t *testing.T) {
 			snapshot, err := m.Snapshot()
 			testenv.Must(t, err)
 			m.Log = nil
-			for range 25 { // before the snapshot is written
+			for range 25 { // change the state before the snapshot is persisted
 				m.randomStep(r)
 			}
 			replica := m.restored(snapshot)

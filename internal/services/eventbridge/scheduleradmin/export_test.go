@@ -5,7 +5,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/scheduler"
 )
 
-// Sample returns the names of the schedules that an examination reads if a group's share is size.
+// Sample returns the names of the schedules that a health check reads from a group, given a sample size.
 func Sample(node *cluster.Node, group scheduler.GroupKey, size int) (names []string) {
 	s := &service{node: node}
 	for sc := range s.sample(s.inspector(), group, size) {

@@ -32,7 +32,7 @@ func (n node) createQueues(names ...string) {
 	}
 }
 
-// create takes GROUP/SCHEDULE, and the names of the target queue and optionally its dead-letter queue.
+// create creates the schedule GROUP/SCHEDULE. queues names the target queue and an optional dead-letter queue.
 func (n node) create(path, expression string, queues ...string) {
 	n.T.Helper()
 	group, name, _ := strings.Cut(path, "/")

@@ -58,7 +58,7 @@ func (b broker) ok(_ any, err error) {
 	}
 }
 
-// fails returns a function that checks that a call has failed with "STATUS CODE: ..." and a message with text in it.
+// fails returns a function that checks that a call failed with start ("STATUS CODE") and a message containing text.
 func (b broker) fails(start, text string) func(any, error) {
 	return func(_ any, err error) {
 		b.t.Helper()
@@ -111,7 +111,7 @@ func toJSON(v any) string {
 	return string(text)
 }
 
-// wantDefinition compares the members that GetSchedule shares with a request.
+// wantDefinition checks that GetSchedule returns the same field values as the request want.
 func (b broker) wantDefinition(want *request) *scheduler.GetScheduleOutput {
 	b.t.Helper()
 	out, err := b.get(want)
@@ -123,7 +123,7 @@ func (b broker) wantDefinition(want *request) *scheduler.GetScheduleOutput {
 	return out
 }
 
-// wantMessages lets time pass, and then takes the messages from "q".
+// wantMessages sleeps for after, then receives the messages of the queue "q" and compares them with want.
 func (b broker) wantMessages(after time.Duration, want ...string) {
 	b.t.Helper()
 	time.Sleep(after)

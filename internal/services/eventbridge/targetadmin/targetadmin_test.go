@@ -8,11 +8,11 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// numbers is a sorted list that changes between views.
+// numbers is a sorted list for Scan to read. betweenView can change it between two views.
 type numbers struct {
 	items       []int
 	betweenView func()
-	read, most  int // items in the current view, and in any
+	read, most  int // items read in the current view, and the maximum over all views
 }
 
 func (n *numbers) View(read func(raftfsm.View)) {
@@ -33,7 +33,7 @@ func TestScanReleasesTheLockAndSurvivesDeletions(t *testing.T) {
 		n.items = append(n.items, i)
 	}
 	want := slices.Delete(slices.Clone(n.items), 1, 2)
-	n.betweenView = func() { n.items = want } // without the item at which the second step starts
+	n.betweenView = func() { n.items = want } // remove the item at which the second step would start
 	if got := slices.Collect(Scan(n, 0, n.from, Keep)); !slices.Equal(got, want) {
 		t.Errorf("got %v, want each remaining item once", got)
 	}
@@ -42,7 +42,7 @@ func TestScanReleasesTheLockAndSurvivesDeletions(t *testing.T) {
 	}
 }
 
-// An examination takes a few items of each of many groups.
+// A health check reads only a few items from each of many groups, so Scan must not read far ahead.
 func TestScanReadsLittleMoreThanItsCallerTakes(t *testing.T) {
 	n := &numbers{betweenView: func() {}}
 	for i := range scanStep {

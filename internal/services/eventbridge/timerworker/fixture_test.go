@@ -30,24 +30,24 @@ const (
 	queueName = "jobs"
 	role      = "arn:aws:iam::000000000000:role/unused"
 
-	// scheduledInput has the time where a Scheduled Event has it.
+	// scheduledInput puts the scheduled time in the "time" field, as in a rule's Scheduled Event.
 	scheduledInput = `{"time":"<aws.scheduler.scheduled-time>"}`
 )
 
-// fixture is a broker with one queue, in a bubble, whose time starts at 2000-01-01T00:00:00Z.
+// fixture is a broker with one queue in a synctest bubble, where time starts at 2000-01-01T00:00:00Z.
 type fixture struct {
 	*testbroker.Broker
 	t        *testing.T
 	queueARN *string
 	dataDir  string
-	lowDisk  bool // from the next start of the node
+	lowDisk  bool // simulate low disk space; takes effect when the node next starts
 }
 
 func utc(text string) time.Time { return testenv.Value(time.Parse(time.DateTime, text)) }
 
 func sleepUntil(text string) { time.Sleep(time.Until(utc(text))) }
 
-// interceptor takes the place of a worker's proposal, which propose makes.
+// interceptor runs in place of a worker's proposal. It calls propose to make the real proposal.
 type interceptor func(bodies [][]byte, propose func() error) error
 
 // withBroker runs a test on a broker without Raft. The interceptor may be nil.
@@ -115,7 +115,7 @@ func (f *fixture) createQueue() {
 	})).Attributes["QueueArn"])
 }
 
-// createSchedule creates a schedule that sends scheduledInput to the queue, unless change says otherwise.
+// createSchedule creates a schedule that sends scheduledInput to the queue. change, if not nil, edits the request.
 func (f *fixture) createSchedule(name, expression string, change func(*scheduler.CreateScheduleInput)) {
 	in := &scheduler.CreateScheduleInput{
 		Name: &name, ScheduleExpression: &expression, FlexibleTimeWindow: &schedulertypes.FlexibleTimeWindow{Mode: "OFF"}, Target: f.target(scheduledInput),
@@ -136,7 +136,7 @@ func (f *fixture) target(input string) *schedulertypes.Target {
 	return &schedulertypes.Target{Arn: f.queueARN, RoleArn: aws.String(role), Input: &input}
 }
 
-// putRule creates or updates a scheduled rule whose target is the queue. An input may be nil.
+// putRule creates or updates a scheduled rule whose target is the queue. input may be nil.
 func (f *fixture) putRule(name, expression string, input *string) {
 	testenv.Value(f.Events.PutRule(f.t.Context(), &eventbridge.PutRuleInput{Name: &name, ScheduleExpression: &expression}))
 	testenv.Value(f.Events.PutTargets(f.t.Context(), &eventbridge.PutTargetsInput{
@@ -144,7 +144,7 @@ func (f *fixture) putRule(name, expression string, input *string) {
 	}))
 }
 
-// timerKinds create a timer whose messages have their scheduled time.
+// timerKinds has a constructor for each kind of timer. The timers' messages contain their scheduled time.
 var timerKinds = map[string]func(f *fixture, expression string){
 	"schedule": func(f *fixture, expression string) { f.createSchedule("timer", expression, nil) },
 	"rule":     func(f *fixture, expression string) { f.putRule("timer", expression, nil) },
@@ -172,8 +172,8 @@ func (f *fixture) drain() (messages []message) {
 	}
 }
 
-// expectOccurrences drains the queue, and compares the scheduled times of its messages. The time of
-// one that was not sent within the second after it is followed by "late" or "early".
+// expectOccurrences drains the queue and compares the messages' scheduled times with want. A time is followed by "late"
+// or "early" if the message was not sent within the second after it.
 func (f *fixture) expectOccurrences(want ...string) {
 	f.t.Helper()
 	var got []string

@@ -38,7 +38,7 @@ func TestOneTimeScheduleSurvivesRestartsAndDeletesItself(t *testing.T) {
 			f.expectOccurrences()
 		}
 		sleepUntil("2000-01-31 12:00:05")
-		f.downUntil("2000-01-31 12:01:00") // replaying the log must not fire it again
+		f.downUntil("2000-01-31 12:01:00") // replaying the log must not fire the schedule again
 		time.Sleep(15 * time.Second)
 		f.expectOccurrences("2000-01-31 12:00:00")
 		_, err := f.Scheduler.GetSchedule(f.t.Context(), &awsscheduler.GetScheduleInput{Name: aws.String("reminder")})
@@ -64,7 +64,7 @@ func TestOccurrencesOfAnOutageFireAsOne(t *testing.T) {
 }
 
 func TestDailyScheduleAtClockChanges(t *testing.T) {
-	for from, want := range map[string][]string{ // in UTC
+	for from, want := range map[string][]string{ // all times in UTC
 		"2027-03-27 00:00:00": {"2027-03-27 01:30:00", "2027-03-29 00:30:00"},
 		"2027-10-30 00:00:00": {"2027-10-30 00:30:00", "2027-10-31 00:30:00", "2027-11-01 01:30:00"},
 	} {
@@ -205,7 +205,7 @@ func TestLargePayloadsAreSplitIntoBatches(t *testing.T) {
 	})
 }
 
-// The API rejects such schedules, but another node may have other zone data, or a damaged disk.
+// The API rejects such schedules, but they can occur on a node with different time zone data or a damaged disk.
 func TestScheduleThatCannotFireDelaysNoOther(t *testing.T) {
 	for want, c := range map[scheduler.Result]struct {
 		zone    string
@@ -243,7 +243,7 @@ func TestManyPostponedSchedulesDelayNoOther(t *testing.T) {
 	withBroker(t, epoch, slowCommit, func(f *fixture) {
 		group := scheduler.GroupKey{Account: f.Machine.Settings().Account, Name: scheduler.DefaultGroup}
 		config := scheduler.Config{Timing: scheduler.Timing{Expression: "rate(1 minute)"}, Target: target.Spec{ARN: *f.queueARN}}
-		for i := range 12 * timer.MaxBatch { // retrying all of them takes longer than their backoff
+		for i := range 12 * timer.MaxBatch { // so many that retrying them all takes longer than their backoff
 			testenv.Value(f.Machine.Execute(scheduler.PutSchedule{Key: scheduler.Key{Group: group, Name: fmt.Sprint(i)}, Config: config, Enabled: true}, []byte("damaged")))
 		}
 		f.createSchedule("first", "at(2000-01-01T00:00:06)", nil)
@@ -337,7 +337,7 @@ func TestWaitingForCapacityProposesNoPayloads(t *testing.T) {
 	}
 }
 
-// The command has the plan of a node whose zone data has another offset than the leader's.
+// The first due time in the command comes from a node whose time zone data gives a different offset than the leader's.
 func TestOccurrenceFiresOnceIfZoneDataMovesIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		expression, planned string

@@ -28,7 +28,7 @@ func TestWhenAMappingIsStalled(t *testing.T) {
 		paused bool
 		stall  lambdaworker.Stall
 		after  time.Duration
-		want   string // empty for no finding
+		want   string // empty if no finding is expected
 	}{
 		{"healthy", false, "", time.Hour, ""},
 		{"restarting", false, lambdaworker.StallUnreachable, time.Minute - time.Millisecond, ""},

@@ -213,7 +213,7 @@ func TestMessageIsNotPassedOnLateInItsVisibilityTimeout(t *testing.T) {
 			node.Do = func(ctx context.Context, c raftfsm.Command) (raftfsm.Outcome, error) {
 				first := !slept.Swap(true)
 				if _, receive := c.(sqs.ReceiveMessage); receive && !first {
-					time.Sleep(2 * time.Second) // so that the late batch hands the message back first
+					time.Sleep(2 * time.Second) // let the late batch release the message first
 				}
 				o, err := do(ctx, c)
 				if first {
@@ -233,7 +233,7 @@ func TestMessageIsNotPassedOnLateInItsVisibilityTimeout(t *testing.T) {
 }
 
 func TestHangingFunctionsStayWithinTheMemoryBudget(t *testing.T) {
-	const nodeMemory = 64 << 20 // the least that --memory allows
+	const nodeMemory = 64 << 20 // the minimum value of --memory
 	pollertest.Run(t, pollertest.Options{Memory: nodeMemory}, func(t *testing.T, l *leader) {
 		l.Set("lambda-timeout", "900s")
 		var hanging []*pollertest.Function

@@ -24,7 +24,7 @@ func TestMaximumConcurrencyLimitsReceives(t *testing.T) {
 			if n := len(q.Messages(sqs.InFlight)); n > 2 {
 				t.Fatalf("got %d messages in flight, want at most 2", n)
 			}
-			if i == 15 { // the calls of the previous revision still count
+			if i == 15 { // calls started before this update must still count toward the limit
 				m.Update(func(c *lambda.Config) { c.ReportBatchItemFailures = true })
 			}
 		}

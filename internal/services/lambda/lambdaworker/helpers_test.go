@@ -38,10 +38,10 @@ func numbers(n int) (bodies []string) {
 	return bodies
 }
 
-// large returns a body of 1 MiB that history shows as name.
+// large returns name padded with spaces to 1 MiB. The history function trims the padding.
 func large(name string) string { return name + strings.Repeat(" ", 1<<20-len(name)) }
 
-// history shows the bodies of each call, with receive counts above 1, as in "a b | b#2".
+// history formats the bodies of each call to f, as in "a b | b#2", where #2 is a receive count above 1.
 func history(f *pollertest.Function) string {
 	var calls []string
 	for _, c := range f.Calls() {

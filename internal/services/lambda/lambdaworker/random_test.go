@@ -20,7 +20,7 @@ import (
 func TestDisruptionsKeepOrderAndReceiveCounts(t *testing.T) {
 	const groups, each = 6, 40
 	for seed := range uint64(5) {
-		// The memory suffices for a few calls, so batches also end early.
+		// There is only enough memory for a few calls, so some batches are cut short.
 		pollertest.Run(t, pollertest.Options{Memory: 2 << 20}, func(t *testing.T, l *leader) {
 			var mu sync.Mutex
 			processed := map[string]int{}

@@ -14,7 +14,7 @@ func TestNormalFormsOfAnEndpoint(t *testing.T) {
 	settings.Delivery.Functions = "pay=http://127.0.0.1/a,pay:own=http://127.0.0.1/b"
 	for _, c := range []struct {
 		protocol sns.Protocol
-		want     []string // the endpoint and its normal forms
+		want     []string // the endpoint, followed by its normalized forms
 	}{
 		{sns.SQS, []string{"arn:aws-cn:sqs:us-east-1:111111111111:q", "arn:aws:sqs:us-east-1:111111111111:q"}},
 		{sns.Lambda, []string{function + ":own", function + ":own"}},

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestReport reads the output of the real go command, whose format it depends on.
+// TestReport runs the real go command, because the report depends on its output format.
 func TestReport(t *testing.T) {
 	sample := filepath.Join(t.TempDir(), "sample.test")
 	if output, err := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-ldflags=-w", "-o", sample, "./testdata/sample").CombinedOutput(); err != nil {
@@ -18,7 +18,7 @@ func TestReport(t *testing.T) {
 	goCommand := func(all string, args ...string) []byte {
 		command := exec.CommandContext(t.Context(), "go", args...)
 		command.Env = append(os.Environ(), "HOLDFAST_LONG=", "HOLDFAST_TEST_ALL="+all)
-		output, _ := command.Output() // some are meant to fail
+		output, _ := command.Output() // some sample tests fail on purpose
 		return output
 	}
 	run := func(all, pattern string) []byte {
