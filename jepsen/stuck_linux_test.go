@@ -18,7 +18,7 @@ import (
 const (
 	stuckQueue    = "q"
 	stuckDiskSize = 512 << 20
-	maxResident   = 512 << 20 // twice the --memory of the directory that is short of it
+	maxResident   = 512 << 20 // twice the --memory limit of the node that is short of memory
 )
 
 // stuckDirectory is a data directory in which release 4d6188c2 cannot finish the work that it accepted.
@@ -26,13 +26,13 @@ type stuckDirectory struct {
 	Name     string       `json:"name"`
 	Flags    []string     `json:"flags"`
 	FreeDisk int64        `json:"free_disk,omitempty"` // in bytes; 0 if the shortage is of memory
-	Pending  messageTotal `json:"pending"`             // what stuckQueue has yet to receive
+	Pending  messageTotal `json:"pending"`             // messages that stuckQueue has yet to receive
 }
 
-// messageTotal identifies message bodies in any order.
+// messageTotal is an order-independent summary of a set of message bodies.
 type messageTotal struct {
 	Count    int    `json:"count"`
-	Checksum uint32 `json:"checksum"` // the sum of their CRCs
+	Checksum uint32 `json:"checksum"` // sum of the bodies' CRCs
 }
 
 // add adds copies of a body, or removes them if the number is negative.
@@ -45,8 +45,8 @@ func stuckPath(name, extension string) string {
 	return filepath.Join(releasesDir, version5Release, "stuck-"+name+extension)
 }
 
-// Under the same shortage, and with only a consumer's help, a node delivers exactly what the
-// release left pending, and then accepts sends again.
+// Under the same disk or memory shortage, and with only a consumer's help, the current binary delivers exactly the
+// messages that the old release left pending, and then accepts sends again.
 func TestStuckDirectoryFinishesItsWork(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -79,7 +79,7 @@ func (d stuckDirectory) expectFinished(t *testing.T, executable string) {
 	t.Logf("%d messages, at most %d MiB of resident memory", got.Count, peak>>20)
 }
 
-// unpack returns a node on the directory, with as much free disk space as the release had.
+// unpack extracts the directory and returns a node for it, with as much free disk space as the old release had.
 func (d stuckDirectory) unpack(t *testing.T) *fault.Node {
 	t.Helper()
 	var disk *fault.Disk
@@ -129,7 +129,7 @@ func consume(t *testing.T, b caller, total *messageTotal) bool {
 	return total.Count > before
 }
 
-// throttled makes a request that must either succeed or be throttled.
+// throttled sends r and reports whether it was throttled. Any other error fails the test.
 func throttled(t *testing.T, b caller, r request) bool {
 	t.Helper()
 	a, err := b.do(r)

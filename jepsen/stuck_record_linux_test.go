@@ -19,8 +19,8 @@ var recordStuck = flag.Bool("record-stuck", false, "record the data directories 
 
 const (
 	stuckReserve = 256 << 20
-	stuckSilence = 20 * time.Second // without a delivery, after which a node counts as stuck
-	containerCap = 768 << 20        // of resident memory, at which the recorder kills a node as the kernel would
+	stuckSilence = 20 * time.Second // a node that delivers nothing for this long counts as stuck
+	containerCap = 768 << 20        // resident memory at which the recorder kills a node, as the kernel would
 )
 
 // stuckRecipes are the ways to get the release stuck. Each returns the messages that are still pending.
@@ -137,7 +137,7 @@ func fillDiskWithFanOuts(t *testing.T, n *fault.Node) (pending messageTotal) {
 	for previous := 0; delivered != previous; time.Sleep(stuckSilence) {
 		previous, delivered = delivered, queueLength(t, client, stuckQueue)
 	}
-	insist(t, b, queueRequest("PurgeQueue", stuckQueue)) // receives would make the archive much larger
+	insist(t, b, queueRequest("PurgeQueue", stuckQueue)) // receiving the messages instead would make the zip file much larger
 	t.Logf("%d of %d messages were delivered", delivered, 125*accepted)
 	pending.add("1", 125*accepted-delivered)
 	return pending

@@ -16,8 +16,7 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// TestThreeNodes: what one node does the others know, and what is acknowledged
-// outlives the leader and the loss of power.
+// A change made through one node is visible on the others, and acknowledged writes survive leader and power failures.
 func TestThreeNodes(t *testing.T) {
 	shareMachine(t)
 	c := startTrio(t)
@@ -49,9 +48,9 @@ func TestThreeNodes(t *testing.T) {
 	}
 }
 
-// TestRollingRestart stops one node after the other under load, each when the one
-// before is ready again. Clients see no error, and no connection breaks.
-// The leader goes by SIGTERM, then all by holdfast drain, which refuses while another is down.
+// TestRollingRestart restarts the nodes under load, each once the previous node is ready again. Clients must see no
+// errors and no broken connections. The leader is stopped with SIGTERM first. Then every node is stopped with `holdfast
+// drain`, which must fail while another node is down.
 func TestRollingRestart(t *testing.T) {
 	requireAll(t)
 	timers := newTimers(t)
@@ -59,8 +58,8 @@ func TestRollingRestart(t *testing.T) {
 	leader := c.leader()
 	timers.start(leader)
 	load := c.drive(timeout)
-	time.Sleep(300 * time.Millisecond) // of load
-	c.recorder.Fault("stop")           // none to clients, unless the machine stands still
+	time.Sleep(300 * time.Millisecond) // let the load run
+	c.recorder.Fault("stop")           // invisible to clients, unless the machine stalls
 	stop(t, leader)
 	expectNoDrain(t, c.Others(leader)[0], "does not respond")
 	restart(t, leader)
@@ -70,8 +69,7 @@ func TestRollingRestart(t *testing.T) {
 	expectUndisturbed(t, c.recorder.Operations())
 }
 
-// TestStopOutlastsAPause: a member that stops, and is paused meanwhile, still answers what
-// was sent to it on connections that it had left open.
+// A node that is paused during shutdown still responds to requests sent on the connections that it had left open.
 func TestStopOutlastsAPause(t *testing.T) {
 	requireAll(t)
 	c := startTrio(t)
@@ -98,7 +96,7 @@ func TestStopOutlastsAPause(t *testing.T) {
 			}
 		})
 	}
-	time.Sleep(1500 * time.Millisecond) // of pause
+	time.Sleep(1500 * time.Millisecond) // keep the node paused
 	if err := n.Resume(); err != nil {
 		t.Fatal(err)
 	}
@@ -108,8 +106,8 @@ func TestStopOutlastsAPause(t *testing.T) {
 	}
 }
 
-// TestWipedNodes: two of three lose their data and are started with the same command
-// lines. They must not serve, nor outvote the third.
+// Two of three nodes lose their data and restart with the same command lines. They must neither serve requests nor
+// outvote the third node.
 func TestWipedNodes(t *testing.T) {
 	requireAll(t)
 	c := startTrio(t)
@@ -148,9 +146,8 @@ func TestWipedNodes(t *testing.T) {
 	}
 }
 
-// TestLonelyNode: a node whose leader is gone says so to whoever looks into the state,
-// and tells what it knows only to whoever asks for that; one that was restarted knows
-// nothing, and does not say that there is nothing.
+// A node that has lost its leader reports this to commands that read its state, and returns its local state only on
+// explicit request. A restarted node has no state yet, and must not report that as an empty state.
 func TestLonelyNode(t *testing.T) {
 	requireAll(t)
 	c := startTrio(t, "--request-timeout", "5s")
@@ -195,14 +192,13 @@ func TestLonelyNode(t *testing.T) {
 	}
 }
 
-// command runs the binary's command line about a node, and returns its exit code and
-// all that it said.
+// command runs a CLI command against n's admin port, and returns the exit code and combined output.
 func command(t testing.TB, n *fault.Node, args ...string) (code int, said string) {
 	t.Helper()
 	return execute(t, binary, append(slices.Clone(args), "--admin", n.Admin())...)
 }
 
-// execute runs a program, and returns its exit code and all that it said.
+// execute runs an executable and returns its exit code and combined output.
 func execute(t testing.TB, executable string, args ...string) (code int, said string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), executable, args...)

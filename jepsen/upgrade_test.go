@@ -15,10 +15,10 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// format1Release is the commit whose program writes format 1, and reads no other.
+// format1Release is the commit of a release that reads and writes only storage format 1.
 const format1Release = "c823ed7"
 
-// What a release has stored opens whole.
+// The current binary opens the data that an older release stored, and loses none of it.
 func TestUpgrade(t *testing.T)        { testUpgrade(t, 1) }
 func TestClusterUpgrade(t *testing.T) { testUpgrade(t, 3) }
 
@@ -53,8 +53,8 @@ func testUpgrade(t *testing.T, size int) {
 	}
 }
 
-// expectReadable kills the nodes, and has `wal verify` and `wal dump` read folders that
-// both programs have written to.
+// expectReadable kills the nodes and runs `wal verify` and `wal dump` on their data directories, which both the old
+// release and the current binary have written to.
 func (r *recording) expectReadable(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
 	killAll(t, nodes...)
@@ -66,8 +66,8 @@ func (r *recording) expectReadable(t *testing.T, nodes []*fault.Node) {
 	}
 }
 
-// The change from format 1 is cut short, again and again. Each folder is either as the
-// release left it, or closed to the release; and in the end all is there.
+// The migration from format 1 is interrupted repeatedly. Each data directory must be either unchanged or rejected by
+// the old release, and no data may be missing at the end.
 func TestUpgradeInterrupted(t *testing.T)        { testUpgradeInterrupted(t, 1) }
 func TestClusterUpgradeInterrupted(t *testing.T) { testUpgradeInterrupted(t, 3) }
 
@@ -78,7 +78,7 @@ func testUpgradeInterrupted(t *testing.T, size int) {
 		rounds = 50
 	}
 	random := rand.New(rand.NewPCG(newSeed(t), 3))
-	// The steps of the change take from microseconds (a rename) to a second (an election).
+	// Migration steps take from microseconds (a rename) to a second (an election).
 	moment := func(limit time.Duration) time.Duration {
 		return time.Duration(random.Int64N(int64(limit))) >> random.IntN(6)
 	}
@@ -114,8 +114,7 @@ func testUpgradeInterrupted(t *testing.T, size int) {
 	}
 }
 
-// runUntil starts the nodes at once and kills them when await returns, whether they
-// listen by then or not.
+// runUntil starts the nodes concurrently and kills them when await returns, even if they are not listening yet.
 func runUntil(t *testing.T, nodes []*fault.Node, await func()) {
 	t.Helper()
 	var running sync.WaitGroup
@@ -142,8 +141,8 @@ func runUntil(t *testing.T, nodes []*fault.Node, await func()) {
 	await()
 }
 
-// tryFormat1Release starts the release on each folder. It refuses those of format 2 and
-// opens the others; if they are a majority, it answers as it did.
+// tryFormat1Release starts the old release on each data directory. It must reject directories in format 2 and open the
+// others. If the nodes that open form a majority, they must return the recorded responses.
 func (r *recording) tryFormat1Release(t *testing.T, nodes []*fault.Node) {
 	release := releasedBinary(t, format1Release)
 	var unchanged []*fault.Node
@@ -167,8 +166,8 @@ func (r *recording) tryFormat1Release(t *testing.T, nodes []*fault.Node) {
 	killAll(t, unchanged...)
 }
 
-// One node of a cluster of format 1 gets this program by mistake: it says so, changes
-// nothing, and can go back. Then two get it, and go on without the third until it follows.
+// One node of a format 1 cluster is upgraded by mistake: it reports the problem, changes nothing, and can be rolled
+// back. Then two nodes are upgraded, and serve without the third until it is upgraded too.
 func TestClusterOfTwoFormats(t *testing.T) {
 	requireAll(t)
 	skipUnderRace(t)
@@ -197,7 +196,7 @@ func TestClusterOfTwoFormats(t *testing.T) {
 	startAs(t, release, mistaken)
 	expectServing(c.Nodes()...)
 
-	last := c.leader() // so that its log may end in entries that nobody else has
+	last := c.leader() // killed last, so that its log may end in unreplicated entries
 	for _, n := range c.Others(last) {
 		c.kill(n)
 	}

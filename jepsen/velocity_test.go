@@ -11,9 +11,9 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// A move task keeps to its rate, also over a kill -9: what it did not do meanwhile it
-// makes up for a second's worth only, and never faster than a tenth above the rate. In
-// the long form the node is started again at once, and no minute is more than 2 % above the rate.
+// A move task respects its rate limit across a kill -9. It catches up on at most one second of missed work, and never
+// exceeds the rate by more than 10%. In the long test the node restarts immediately, and no minute exceeds the rate by
+// more than 2%.
 func TestMoveTaskRateOverKill(t *testing.T) {
 	requireAll(t)
 	const rate = 100
@@ -49,7 +49,7 @@ func TestMoveTaskRateOverKill(t *testing.T) {
 	checkVelocity(t, movedAt(t, c, back, messages), rate)
 }
 
-// fillNumbered sends so many messages, ten at a time.
+// fillNumbered sends the given number of messages in batches of ten.
 func fillNumbered(t *testing.T, c *workload.Client, q workload.Queue, messages int) {
 	t.Helper()
 	for sent := 0; sent < messages; sent += 10 {
@@ -63,8 +63,7 @@ func fillNumbered(t *testing.T, c *workload.Client, q workload.Queue, messages i
 	}
 }
 
-// awaitMoved waits until the latest task of a source, which must be running, has moved
-// so many messages.
+// awaitMoved waits until the latest move task of source, which must be running, has moved at least `least` messages.
 func awaitMoved(t *testing.T, c *workload.Client, source string, least int) {
 	t.Helper()
 	for ; ; time.Sleep(10 * time.Millisecond) {
@@ -78,8 +77,8 @@ func awaitMoved(t *testing.T, c *workload.Client, source string, least int) {
 	}
 }
 
-// movedAt empties the queue that a task has filled, and returns when each message came
-// into it, in order: a moved message is a new one, with a SentTimestamp of its own.
+// movedAt drains the destination queue of a move task and returns the sorted arrival times of its messages. A moved
+// message is a new message with its own SentTimestamp.
 func movedAt(t *testing.T, c *workload.Client, q workload.Queue, messages int) []time.Duration {
 	t.Helper()
 	var times []time.Duration
@@ -96,8 +95,8 @@ func movedAt(t *testing.T, c *workload.Client, q workload.Queue, messages int) [
 	return times
 }
 
-// checkVelocity looks at every second, and in the long form at every minute, that
-// begins with a moved message.
+// checkVelocity checks the rate in every one-second window that starts at a moved message. The long test also checks
+// one-minute windows.
 func checkVelocity(t *testing.T, times []time.Duration, rate int) {
 	t.Helper()
 	length := times[len(times)-1] - times[0]

@@ -39,7 +39,7 @@ func TestVerdict(t *testing.T) {
 			{Node: "n1", Role: history.Leader, Term: 2},
 			{Node: "n2", Role: "candidate", Term: 3},
 			{Node: "n2", Role: history.Leader, Term: 4},
-			{Node: "n1", Role: history.Leader, Term: 2}, // it has not heard yet
+			{Node: "n1", Role: history.Leader, Term: 2}, // n1 has not learned of the new term yet
 		}}}
 		test.change(&r)
 		if got := r.judge(nil).Report; got.Verdict != test.want {

@@ -14,17 +14,17 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// envelope is what these tests read of a message of SNS.
+// envelope holds the fields of an SNS message that these tests read.
 type envelope struct{ Type, MessageID, Message, Token string }
 
-// webhook is a server on loopback, each of whose paths is an endpoint.
+// webhook is a loopback HTTP server. Each of its paths acts as a separate SNS endpoint.
 type webhook struct {
 	*httptest.Server
-	tokens sync.Map // by path
+	tokens sync.Map // subscription confirmation tokens, keyed by path
 }
 
-// startWebhook hands notifications to a function. Started before the nodes, it outlives them, and
-// they never call a port that has become somebody else's.
+// startWebhook starts a webhook that passes notifications to notified. Start it before the nodes, so that it outlives
+// them and they never call a port that another process has reused.
 func startWebhook(t *testing.T, notified func(http.ResponseWriter, *http.Request, envelope)) *webhook {
 	h := &webhook{}
 	h.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -43,8 +43,7 @@ func startWebhook(t *testing.T, notified func(http.ResponseWriter, *http.Request
 	return h
 }
 
-// subscribe makes a topic, if need be, and a confirmed subscription whose dead letters go to the
-// queue "dead".
+// subscribe creates the topic if needed, and a confirmed subscription whose dead-letter queue is "dead".
 func (h *webhook) subscribe(t *testing.T, b caller, topic, path string, retryPolicy object) {
 	t.Helper()
 	policy, err := json.Marshal(object{"healthyRetryPolicy": retryPolicy})
@@ -62,7 +61,7 @@ func (h *webhook) subscribe(t *testing.T, b caller, topic, path string, retryPol
 	insist(t, b, snsRequest("ConfirmSubscription", "TopicArn", topicARN+topic, "Token", token.(string)))
 }
 
-// insist makes a request that is to succeed, again if a busy machine has cost the cluster its leader.
+// insist sends a request that must succeed. It retries, because a busy machine can cost the cluster its leader.
 func insist(t *testing.T, b caller, r request) {
 	t.Helper()
 	awaitTrue(t, "an answer to "+r.Body, func() bool {
@@ -74,13 +73,13 @@ func insist(t *testing.T, b caller, r request) {
 	})
 }
 
-// publishText returns the id of the message.
+// publishText publishes text to topic and returns the message ID.
 func publishText(b caller, topic, text string) (string, error) {
 	response, err := b.call(snsRequest("Publish", "TopicArn", topicARN+topic, "Message", text))
 	return between(response, "<MessageId>", "<"), err
 }
 
-// collectDeadLetters counts what has come to the queue "dead", by the id of the publish.
+// collectDeadLetters drains the queue "dead" and counts its messages by SNS message ID.
 func collectDeadLetters(t *testing.T, b caller, counts map[string]int) {
 	t.Helper()
 	bodies, err := drainQueue(b, "dead")
@@ -92,7 +91,7 @@ func collectDeadLetters(t *testing.T, b caller, counts map[string]int) {
 	}
 }
 
-// sumMetric adds up the series of a metric on some nodes.
+// sumMetric returns the sum of all series of a metric across the given nodes.
 func sumMetric(t testing.TB, name string, nodes ...*fault.Node) (sum float64) {
 	t.Helper()
 	for _, n := range nodes {

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// allocated is the number of bytes that f allocates.
+// allocated returns the number of bytes that f allocates.
 func allocated(f func()) uint64 {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
@@ -20,7 +20,8 @@ func allocated(f func()) uint64 {
 	return after.TotalAlloc - before.TotalAlloc
 }
 
-// Each condition holds if the evaluator gives up on it, so only a denial of the whole request is safe.
+// Each negated condition would be true if the evaluator abandoned it as too costly, so the only safe result is to deny
+// the whole request.
 func TestCostlyDecisionsDeny(t *testing.T) {
 	value := func(n int) policy.Context { return policy.Context{{Key: "a:key", Value: strings.Repeat("a", n)}} }
 	many := `"StringNotEquals":{"a:key":[` + strings.Repeat(`"b",`, 1500) + `"b"]}`

@@ -8,8 +8,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestDecisionsFollowTheVersion: a replica that remembers a decision of version 1 must agree
-// with one that has just started.
+// A replica that cached a decision under state version 1 must agree with a replica that has just started.
 func TestDecisionsFollowTheVersion(t *testing.T) {
 	const text = `{"Statement":{"Effect":"Allow","Principal":{"Service":"sns.us-east-1.amazonaws.com"},"Action":"*"}}`
 	cache := policy.NewCache()
@@ -21,7 +20,7 @@ func TestDecisionsFollowTheVersion(t *testing.T) {
 	}
 }
 
-// One cache serves all cases in turn, so a remembered decision must not hold for the next sender.
+// All cases share one cache, so a decision cached for one sender must not be reused for the next.
 func TestRulesSendAsEventBridge(t *testing.T) {
 	const (
 		orders  = "arn:aws:events:us-east-1:111122223333:rule/orders"

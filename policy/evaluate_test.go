@@ -13,8 +13,8 @@ const (
 	topic = "arn:aws:sns:us-east-1:111111111111:t"
 )
 
-// statement is a policy of one statement that allows everybody all, but for the
-// members given.
+// statement returns a one-statement policy that allows everyone every SQS action, with the given members added or
+// overriding the defaults.
 func statement(members ...string) string {
 	text := strings.Join(members, ",")
 	for _, needed := range []string{`"Effect":"Allow"`, `"Principal":"*"`, `"Action":"sqs:*"`} {
@@ -25,7 +25,7 @@ func statement(members ...string) string {
 	return `{"Version":"2012-10-17","Statement":[{` + strings.TrimPrefix(text, ",") + `}]}`
 }
 
-// condition is a policy that allows if the condition holds.
+// condition returns a policy that allows a request if the condition holds.
 func condition(text string) string { return statement(`"Condition":{` + text + `}`) }
 
 func parse(t *testing.T, text string) *policy.Document {
@@ -147,8 +147,8 @@ func TestConditions(t *testing.T) {
 		`"ArnEquals":{"aws:SourceArn":"` + topic + `"}`:                                            true,
 		`"ArnEquals":{"aws:SourceArn":"arn:aws:sns:*:*:t"}`:                                        true,
 		`"ArnLike":{"aws:SourceArn":"arn:aws:sns:us-east-1:111111111111:*"}`:                       true,
-		`"ArnLike":{"aws:SourceArn":"arn:aws:sns:*:t"}`:                                            false, // the star does not go over a colon
-		`"ArnLike":{"aws:SourceArn":"arn:aws:sns:*"}`:                                              true,  // a final star stands for the missing parts
+		`"ArnLike":{"aws:SourceArn":"arn:aws:sns:*:t"}`:                                            false, // * does not match across a colon
+		`"ArnLike":{"aws:SourceArn":"arn:aws:sns:*"}`:                                              true,  // a trailing * matches the remaining parts
 		`"ArnLike":{"aws:SourceArn":"*"}`:                                                          true,
 		`"ArnLike":{"aws:SourceAccount":"arn:aws:sns:*:*:*"}`:                                      false,
 		`"ArnNotEquals":{"aws:SourceArn":"arn:aws:sns:*:*:x"}`:                                     true,
@@ -199,16 +199,16 @@ func TestConditions(t *testing.T) {
 		`"ForAllValues:StringNotEquals":{"aws:TagKeys":["b","c"]}`:                                 false,
 		`"StringEquals":{"aws:TagKeys":["b"]}`:                                                     true,
 		`"StringNotEquals":{"aws:TagKeys":["b"]}`:                                                  false,
-		`"StringEquals":{"aws:SourceAccount":"111111111111"},"Bool":{"aws:SecureTransport":false}`: false, // all operators
+		`"StringEquals":{"aws:SourceAccount":"111111111111"},"Bool":{"aws:SecureTransport":false}`: false, // all operators must match
 		`"StringEquals":{"aws:SourceAccount":"111111111111","aws:SecureTransport":"true"}`:         true,
-		`"StringEquals":{"aws:SourceAccount":"111111111111","aws:SecureTransport":"x"}`:            false, // all keys
+		`"StringEquals":{"aws:SourceAccount":"111111111111","aws:SecureTransport":"x"}`:            false, // all keys must match
 		`"StringEquals":{"aws:SourceArn":"arn:aws:sns:us-east-1:${aws:SourceAccount}:t"}`:          true,
 		`"StringLike":{"aws:SourceArn":"arn:*:${aws:SourceAccount}:t"}`:                            true,
 		`"StringLike":{"aws:SourceArn":"${aws:Star}"}`:                                             false,
 		`"StringLike":{"aws:Star":"${aws:Star}"}`:                                                  true,
 		`"StringEquals":{"aws:Star":"${aws:Star}"}`:                                                true,
 		`"StringNotEquals":{"aws:SourceArn":"${aws:Missing}"}`:                                     true,
-		`"StringLike":{"aws:SourceArn":"${aws:TagKeys}*"}`:                                         false, // which of them?
+		`"StringLike":{"aws:SourceArn":"${aws:TagKeys}*"}`:                                         false, // a multivalued key cannot be a variable
 		`"StringEquals":{"aws:SourceArn":"${aws:SourceArn"}`:                                       false,
 		`"StringLike":{"aws:SourceArn":"*` + strings.Repeat("a*", 500) + `"}`:                      false,
 		`"ForAnyValue:StringLikeIfExists":{"aws:Missing":"x"}`:                                     true,
@@ -241,7 +241,7 @@ func TestParseRefuses(t *testing.T) {
 	}
 }
 
-// TestAllowsSend has the policies that users write for topics.
+// TestAllowsSend covers the queue policies that users typically write for SNS topics.
 func TestAllowsSend(t *testing.T) {
 	const service = `"Principal":{"Service":"sns.amazonaws.com"}`
 	for text, want := range map[string]bool{
@@ -272,8 +272,7 @@ func TestAllowsSend(t *testing.T) {
 	}
 }
 
-// TestWork: what users write counts little, and what takes long counts for each of
-// its texts.
+// Typical policies count as little work, and expensive policies count work for each of their strings.
 func TestWork(t *testing.T) {
 	many := func(text string) string { return `"` + strings.Repeat(text+`","`, 499) + text + `"` }
 	usual := statement(`"Principal":{"Service":"sns.amazonaws.com"}`, `"Action":["SQS:SendMessage"]`, `"Resource":"`+queue+`"`,
@@ -296,8 +295,7 @@ func TestWork(t *testing.T) {
 	}
 }
 
-// TestDependsOnTime: a decision is worked out anew each time only if the time, or a
-// variable, has a part in it.
+// A decision is re-evaluated each time only if it depends on the time or on a policy variable.
 func TestDependsOnTime(t *testing.T) {
 	for text, want := range map[string]bool{
 		statement(`"Resource":"`+queue+`"`, `"Condition":{"ArnLike":{"aws:SourceArn":"arn:aws:sns:*"}}`): false,
@@ -305,7 +303,7 @@ func TestDependsOnTime(t *testing.T) {
 		condition(`"NumericLessThan":{"aws:EpochTime":"1780315200"}`):                                    true,
 		condition(`"StringEquals":{"aws:SourceArn":"\u0024{aws:CurrentTime}"}`):                          true,
 		statement(`"Resource":"${aws:EpochTime}"`):                                                       true,
-		`{"Statement":{"Effect":"Allow","Principal":"*","Action":"*","Resource":"${aws:EpochTime}"}}`:    false, // no variables before 2012
+		`{"Statement":{"Effect":"Allow","Principal":"*","Action":"*","Resource":"${aws:EpochTime}"}}`:    false, // variables need policy version 2012-10-17
 	} {
 		if got := parse(t, text).DependsOnTime(); got != want {
 			t.Errorf("%s: got %v, want %v", text, got, want)
@@ -313,8 +311,8 @@ func TestDependsOnTime(t *testing.T) {
 	}
 }
 
-// FuzzPolicy: no text brings the evaluator down, an answer is the same each time,
-// and a Deny for everybody put before the statements denies.
+// FuzzPolicy checks that no input crashes the evaluator, that decisions are deterministic, and that prepending a Deny
+// for everyone denies the request.
 func FuzzPolicy(f *testing.F) {
 	f.Add(statement(`"Principal":{"AWS":["111111111111"]}`), "sqs:SendMessage", topic)
 	f.Add(condition(`"ForAllValues:ArnLike":{"aws:SourceArn":"arn:*:*:*:*:*"},"Null":{"a:b":true}`), "sqs:x", "arn:a:b:c:d:e")

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// FuzzDocuments reaches what FuzzPolicy does not: identity policies, the limits of queues, edits,
-// condition values and variables.
+// FuzzDocuments covers what FuzzPolicy does not: identity policies, queue policy limits, edits, condition values and
+// variables.
 func FuzzDocuments(f *testing.F) {
 	f.Add(`{"Version":"2012-10-17","Statement":{"Effect":"Allow","Action":"sqs:*","Resource":"arn:${aws:UserAgent, 'x'}*"}}`, "a*?", "a€b")
 	f.Add(statement(`"Sid":"a \" b"`, `"Resource":"*"`), "2020-01-01T00:00:00+0000", "::ffff:1.2.3.4/120")
@@ -31,7 +31,8 @@ func FuzzDocuments(f *testing.F) {
 	})
 }
 
-// checkIdentityPolicy: a policy without changes decides as its legacy form does, and a Deny beside it wins.
+// checkIdentityPolicy checks that a policy with no reported semantic changes decides as its legacy form does, and that
+// an added Deny takes precedence.
 func checkIdentityPolicy(t *testing.T, text, value string) {
 	d, err := policy.ParseIdentity(text)
 	if err != nil {
@@ -62,7 +63,7 @@ func checkIdentityPolicy(t *testing.T, text, value string) {
 	}
 }
 
-// checkQueueEdits: the size limit is exact, and an edit leaves the other statements as they were.
+// checkQueueEdits checks that the size limit is exact, and that an edit leaves the other statements unchanged.
 func checkQueueEdits(t *testing.T, text, label string) {
 	var compact bytes.Buffer
 	a, err := policy.QueueAttribute(text, accountA)
@@ -104,7 +105,8 @@ func comparingJSON(t *testing.T, operator, value string) *policy.Document {
 	return parse(t, condition(`"`+operator+`":{"a:key":`+string(quoted)+`}`))
 }
 
-// checkPatterns: wildcards agree with a regular expression, and those in the value of a variable are plain text.
+// checkPatterns checks that wildcard matching agrees with a regular expression, and that wildcards in a variable's
+// value are literal.
 func checkPatterns(t *testing.T, pattern, given string) {
 	if !strings.Contains(pattern, "${") {
 		expression := strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(regexp.QuoteMeta(strings.ReplaceAll(pattern, `\`, "/")))
@@ -123,7 +125,7 @@ func hasValidValues(d *policy.Document) bool {
 	return !slices.ContainsFunc(d.Warnings(), func(w string) bool { return strings.Contains(w, "is not a valid value for") })
 }
 
-// checkSpaces: space around a valid value changes nothing, and a valid date is before, at or after any other.
+// checkSpaces checks that white space around a valid value has no effect, and that any two valid dates are comparable.
 func checkSpaces(t *testing.T, value, given string) {
 	if strings.Contains(value, "${") {
 		return

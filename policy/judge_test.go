@@ -15,8 +15,8 @@ import (
 	"holdfast.internal/policy"
 )
 
-// The judge is a second evaluator that shares no code with the first. It works on the rules from
-// which the JSON is made, looks at every statement, and has the whole context in a map.
+// The judge is a reference evaluator that shares no code with the real one. It works on the rules from which the JSON
+// is generated, examines every statement, and keeps the whole request context in a map.
 
 type rule struct {
 	deny, notPrincipal, notAction, notResource bool
@@ -37,7 +37,7 @@ type trial struct {
 	context  map[string][]string
 }
 
-// Wildcards, once they are told from the characters that variables bring in.
+// Private-use runes stand for the wildcards * and ?, to distinguish them from literal characters in variable values.
 const anyText, anyOne = '\uE000', '\uE001'
 
 var wildcards = strings.NewReplacer("*", string(anyText), "?", string(anyOne))
@@ -149,7 +149,8 @@ func (c *trial) matches(r rule) bool {
 	return ok && action != r.notAction
 }
 
-// judged says of the actions of the trials whether others can be given them, and whether root keeps them.
+// judged records, for each action in the random cases, whether it can be granted to others (shared) and whether the
+// root user retains it (kept).
 var judged = map[string]struct{ shared, kept bool }{
 	"sqs:SendMessage": {shared: true}, "sqs:GetQueueAttributes": {true, true}, "sqs:DeleteQueue": {kept: true},
 	"sqs:TagQueue": {}, "sns:Publish": {shared: true}, "sns:Unsubscribe": {},
@@ -203,7 +204,7 @@ func (c *trial) judge() policy.Verdict {
 	return policy.Verdict{Reason: policy.NoResourceAllow}
 }
 
-// dice make trials from few words, so that they often meet.
+// dice generates random cases from a small vocabulary, so that policies and requests often match.
 type dice struct{ *rand.Rand }
 
 const accountA, accountB = "111111111111", "222222222222"
@@ -299,7 +300,7 @@ func (d dice) policy(t *testing.T, ofResource bool) (rules []rule, _ *policy.Doc
 	return rules, document
 }
 
-// parties begins a trial with a caller and a resource.
+// parties returns a new random case with a caller and a resource.
 func (d dice) parties(t *testing.T) *trial {
 	c := &trial{context: map[string][]string{"aws:principaltype": {"Anonymous"}, "aws:resourceaccount": {accountA}}}
 	set := func(key string, values ...string) { c.context[key] = values }
@@ -336,11 +337,11 @@ func (d dice) parties(t *testing.T) *trial {
 	return c
 }
 
-// request gives a trial another action and other facts.
+// request gives c a new random action and request context.
 func (d dice) request(c *trial) {
 	c.Action = d.one("sqs:SendMessage|sqs:SendMessage|sqs:GetQueueAttributes|sqs:DeleteQueue|sqs:TagQueue|sns:Publish|sns:Unsubscribe")
 	c.Entitled = d.oneIn(10)
-	facts := policy.Context{{Key: "aws:username", Value: "ann"}} // which must not count
+	facts := policy.Context{{Key: "aws:username", Value: "ann"}} // Decide must ignore this value
 	add := func(key string, most int, choices string) {
 		c.context[key] = d.some(0, most, choices)
 		for _, value := range c.context[key] {
@@ -356,7 +357,7 @@ func (d dice) request(c *trial) {
 }
 
 func TestDecideAgreesWithTheJudge(t *testing.T) {
-	const requests = 8 // of the same parties, whose parsing takes most of the time
+	const requests = 8 // per caller and resource, because parsing their policies dominates the run time
 	cases := testenv.Size(t, 16_000, 16_000, 1_000_000)
 	d, reasons := dice{rand.New(rand.NewPCG(1, 2))}, map[policy.Reason]int{}
 	for range cases / requests {
@@ -380,7 +381,8 @@ func TestDecideAgreesWithTheJudge(t *testing.T) {
 	}
 }
 
-// checkUnread takes away what a verdict says that it has not read.
+// checkUnread checks that the verdict is unchanged when the tags or the time are removed, if v reports not reading
+// them.
 func checkUnread(t *testing.T, c *trial, v policy.Verdict) {
 	q, resource := c.Query, *c.Resource
 	if q.Resource = &resource; !v.ReadTags {

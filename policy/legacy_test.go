@@ -71,7 +71,7 @@ func TestOrdinaryPoliciesHaveNoChanges(t *testing.T) {
 	}
 }
 
-// randomStatement is made of what the two semantics disagree on.
+// randomStatement returns a statement built from the features on which legacy and current semantics disagree.
 func (d dice) randomStatement(principal string) string {
 	var conditions []string
 	for _, operator := range slices.Compact(d.some(0, 2, "StringEquals|StringNotEquals|StringLikeIfExists|ForAllValues:StringEquals|"+
@@ -87,7 +87,8 @@ func (d dice) randomStatement(principal string) string {
 		`":["` + strings.Join(resources, `","`) + `"],"Condition":{` + strings.Join(conditions, ",") + `}}`
 }
 
-// The findings rest on this: a decision that differs has a change, and a new denial has one that may deny.
+// Upgrade findings rely on this: if legacy and current semantics decide differently, Changes reports a change, and a
+// new denial always has a change with MayDeny set.
 func TestChangesCoverEveryDifference(t *testing.T) {
 	d, denied, allowed := dice{rand.New(rand.NewPCG(3, 4))}, 0, 0
 	check := func(text string, document *policy.Document, use policy.Use, allows func(*policy.Document) bool) {

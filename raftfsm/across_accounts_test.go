@@ -12,7 +12,7 @@ import (
 
 const topicOwner, queueOwner = "000000000000", "222222222222"
 
-// neighbors are a topic, and a queue of the same name in another account.
+// neighbors holds a topic, and a queue of the same name in another account.
 type neighbors struct {
 	*testMachine
 	topic sns.TopicKey
@@ -54,8 +54,8 @@ func (n neighbors) wantPending(c sns.Subscribe, want bool) {
 	}
 }
 
-// publishAndWant publishes, goes through a snapshot, and checks the Type of the one message that
-// the queue has got since the last call; "" stands for none.
+// publishAndWant publishes, restores from a snapshot, and checks the Type of the single message that the queue has
+// received since the last call. An empty kind means that no message is expected.
 func (n neighbors) publishAndWant(kind string) (envelope map[string]string, body []byte) {
 	n.t.Helper()
 	message := sns.Message{TopicARN: topicARN(n.topic.Name), Text: []byte("m")}

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// archiving makes a topic with an archive, and returns the policy that replays all of it.
+// archiving creates a topic with an archive, and returns a ReplayPolicy that replays the whole archive.
 func (m *testMachine) archiving(topic string) sns.Attribute {
 	m.must(sns.CreateTopic{Topic: testTopic(topic), Attributes: []sns.Attribute{
 		{Name: sns.ArchivePolicy, Value: `{"MessageRetentionPeriod":1}`}, {Name: sns.FifoTopic, Value: "true"},
@@ -29,8 +29,8 @@ func (m *testMachine) publishInGroup(topic, id string, attributes ...string) {
 	m.publish(message)
 }
 
-// archiveLog replays three messages raw into a queue while a fourth is published, and leaves
-// a second replay running.
+// archiveLog replays three messages into a queue with raw delivery while a fourth is published, and leaves a second
+// replay running.
 func archiveLog(m *testMachine) {
 	const topic = "archived.fifo"
 	policy := m.archiving(topic)

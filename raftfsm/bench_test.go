@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// noBodies keeps one body and gives it for all.
+// noBodies is a stub body store that keeps a single body and returns it for every body number.
 type noBodies struct{ body []byte }
 
 func (n *noBodies) Append(_ uint64, b []byte) { n.body = b }
@@ -26,7 +26,7 @@ func (n *noBodies) Pending() int64                                       { retur
 
 func (n *noBodies) OpenGeneration(io.Reader, uint64) (func(), error) { return func() {}, nil }
 
-const benchOperations = 20 // of an entry: what 64 connections make of it
+const benchOperations = 20 // operations per log entry, typical of 64 connections
 
 // benchMachine is a Machine with one queue.
 type benchMachine struct {
@@ -86,8 +86,7 @@ func BenchmarkAppendSend(b *testing.B) {
 	}
 }
 
-// BenchmarkApplySend is the whole of apply for one send of 1 KiB, sqs included,
-// in entries of 20.
+// BenchmarkApplySend measures the full apply path, including package sqs, for a 1 KiB send in entries of 20 sends.
 func BenchmarkApplySend(b *testing.B) {
 	m := newBenchMachine(b)
 	send := benchSend(b)
@@ -102,7 +101,7 @@ func BenchmarkApplySend(b *testing.B) {
 	}
 }
 
-// BenchmarkCoreSend is what sqs has of BenchmarkApplySend.
+// BenchmarkCoreSend measures the part of BenchmarkApplySend that is spent in package sqs.
 func BenchmarkCoreSend(b *testing.B) {
 	m := newBenchMachine(b)
 	var c sqs.Command = testSend(testQueue("q"), 1)
@@ -114,8 +113,8 @@ func BenchmarkCoreSend(b *testing.B) {
 	}
 }
 
-// BenchmarkApplyCycle is send, receive and delete of one message each, in
-// entries of 20 of a kind; making the entries is included.
+// BenchmarkApplyCycle measures one send, receive and delete, in entries of 20 operations of the same kind. The time
+// includes building the entries.
 func BenchmarkApplyCycle(b *testing.B) {
 	m := newBenchMachine(b)
 	send := benchSend(b)

@@ -13,14 +13,13 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// memoryBodies is a working Bodies in memory. It writes a body as number,
-// size, bytes and xxhash64.
+// memoryBodies is an in-memory implementation of Bodies. It serializes a body as number, size, bytes and xxhash64.
 type memoryBodies struct {
 	mu     sync.Mutex
 	bodies map[uint64][]byte
 	next   uint64
-	closed uint64 // first number after the closed chunk
-	corked bool   // tests: OpenGeneration fails
+	closed uint64 // first body number after the closed chunk
+	corked bool   // if set, OpenGeneration fails
 }
 
 func newMemoryBodies() *memoryBodies {

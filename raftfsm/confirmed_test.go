@@ -18,7 +18,7 @@ func confirmedSend(key int) Confirmed {
 	return Confirmed{Key: [16]byte{byte(key), byte(key >> 8)}, Command: testSend(confirmedQueue, 1)}
 }
 
-// confirmedLog has a send that is repeated in time and too late, and a purge that is refused.
+// confirmedLog applies a send that is repeated before and after its idempotency key expires, and a rejected purge.
 func confirmedLog(m *testMachine) {
 	m.must(sqs.CreateQueue{Queue: confirmedQueue})
 	m.must(confirmedSend(1))
@@ -35,7 +35,7 @@ func TestConfirmedOnce(t *testing.T) {
 		t.Fatal("sent to no queue")
 	}
 	m.must(sqs.CreateQueue{Queue: confirmedQueue})
-	first := m.must(confirmedSend(1)) // the refusal has not used the key up
+	first := m.must(confirmedSend(1)) // the earlier rejection did not consume the idempotency key
 	m.now = m.now.Add(time.Minute)
 	if again := m.must(confirmedSend(1)); !reflect.DeepEqual(again, first) || m.state.queues.LastSequence(confirmedQueue) != 1 {
 		t.Errorf("got %+v, want %+v and one message", again, first)

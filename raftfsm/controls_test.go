@@ -11,7 +11,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// controlsLog uses every queue control, and leaves a pause, a deferred message and parked groups, one with a changed head.
+// controlsLog applies every queue control command. It leaves a paused queue, a deferred message and parked groups, one
+// of which has a changed head message.
 func controlsLog(m *testMachine) {
 	q, dlq := testQueue("controls.fifo"), testQueue("controls-dlq.fifo")
 	fifo := sqs.Attribute{Name: sqs.FifoQueue, Value: "true"}
@@ -36,7 +37,7 @@ func controlsLog(m *testMachine) {
 	unpark := Confirmed{Key: [16]byte{'u'}, Command: sqs.UnparkGroup{Queue: q, GroupID: "e", Head: sqs.HeadDelete}}
 	m.must(unpark)
 	m.must(sqs.ParkGroup{Queue: q, GroupID: "e"})
-	m.must(unpark) // a double click
+	m.must(unpark) // a repeated request, as from a double click
 	m.must(sqs.UnparkGroups{Queue: q, Head: sqs.HeadDeadLetter, ParkedUpTo: m.now - 1})
 	m.receive(q)
 

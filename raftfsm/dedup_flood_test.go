@@ -22,18 +22,17 @@ import (
 
 var floodIDs = flag.Int("flood.ids", 0, "deduplication ids that TestDedupFlood sends; 0 for the default of the tier")
 
-// discardSink keeps nothing of a snapshot.
+// discardSink is a snapshot sink that discards its data.
 type discardSink struct{ io.Writer }
 
 func (discardSink) ID() string    { return "snapshot" }
 func (discardSink) Close() error  { return nil }
 func (discardSink) Cancel() error { return nil }
 
-// TestDedupFlood sends ids at 50,000 a second of cluster time for six minutes, which
-// with -flood.ids=18000000 leaves 15 million in the window of five. Memory of the
-// process is held to what the whole broker may take: 1.5 GiB. With fewer ids the bound
-// is as much lower, over a base for all the rest. The snapshots that go on beside it
-// must not copy the ids while they hold the lock.
+// TestDedupFlood sends deduplication IDs over six minutes of cluster time. With -flood.ids=18000000, that is 50,000 per
+// second and leaves 15 million in the five-minute window. Process memory must stay within the whole broker's budget of
+// 1.5 GiB; with fewer IDs, the part above a fixed base shrinks in proportion. Concurrent snapshots must not copy the
+// IDs while holding the lock.
 func TestDedupFlood(t *testing.T) {
 	if testing.Short() {
 		t.Skip("short: it takes seconds")
@@ -43,10 +42,10 @@ func TestDedupFlood(t *testing.T) {
 	}
 	sent := cmp.Or(*floodIDs, testenv.Size(t, 120_000, 1_000_000, 1_000_000))
 	const (
-		known  = 5.0 / 6.0  // of the ids, in the end
-		base   = 200 << 20  // bytes of a broker without ids
-		budget = 1536 << 20 // bytes of one with 15 million
-		batch  = 10         // messages of a send
+		known  = 5.0 / 6.0  // fraction of the IDs still in the window at the end
+		base   = 200 << 20  // bytes allowed for a broker without IDs
+		budget = 1536 << 20 // bytes allowed for a broker with 15 million IDs
+		batch  = 10         // messages per send
 	)
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(1440 << 20)) // as holdfast serve --memory 960MiB
 	m := New(&noBodies{}, nil)
@@ -87,7 +86,7 @@ type flood struct {
 	t         *testing.T
 	index     uint64
 	now       sqs.Time
-	pause     time.Duration // the longest of a snapshot, which is only reported
+	pause     time.Duration // longest pause for a snapshot; logged but not checked
 	copied    uint64        // the most bytes that a snapshot allocated under the lock
 	persisted chan struct{} // closed when the latest snapshot is written
 }
@@ -109,7 +108,7 @@ func (f *flood) apply(c Command) Outcome {
 	return f.ApplyBatch([]*raft.Log{{Index: f.index, Type: raft.LogCommand, Data: entry}})[0].(*Applied).Outcomes[0]
 }
 
-// cycle sends a batch with new ids, receives it and deletes it.
+// cycle sends, receives and deletes a batch with new deduplication IDs.
 func (f *flood) cycle(first, count int) {
 	send := sqs.SendMessageBatch{Queue: testQueue("q.fifo")}
 	for i := range count {
@@ -128,12 +127,12 @@ func (f *flood) cycle(first, count int) {
 	f.apply(remove)
 }
 
-// snapshot takes a snapshot, and writes it while the machine goes on.
+// snapshot takes a snapshot and persists it in the background.
 func (f *flood) snapshot() {
 	if f.persisted != nil {
 		<-f.persisted
 	}
-	runtime.GC() // what it costs is not the machine's pause
+	runtime.GC() // collect first, so that GC time is not counted in the pause
 	var s raft.FSMSnapshot
 	var err error
 	f.copied = max(f.copied, testenv.AllocatedBytes(func() {
@@ -160,8 +159,7 @@ func memoryUse() (m runtime.MemStats) {
 	return m
 }
 
-// peakResident is the most memory that this process has had, in bytes; 0 if that is
-// not known.
+// peakResident returns this process's peak resident memory in bytes, or 0 if it is unknown.
 func peakResident() int64 {
 	data, err := os.ReadFile("/proc/self/status")
 	if err != nil {

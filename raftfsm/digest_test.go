@@ -10,14 +10,13 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestDigestsAtMultiples: digests are kept at multiples of 4,096 entries, the
-// last 16 of them, whether or not raft kept such an index for itself.
+// The last 16 digests at multiples of 4,096 entries are kept, even if Raft used such an index for an internal entry.
 func TestDigestsAtMultiples(t *testing.T) {
 	m := New(newMemoryBodies(), nil)
 	const last = 18*digestInterval + 5
 	sums := map[uint64]uint64{}
 	for index := uint64(1); index <= last; index++ {
-		if index != 5*digestInterval { // a no-op of raft
+		if index != 5*digestInterval { // skip this index, as if it were a Raft no-op entry
 			m.Apply(&raft.Log{Index: index, Data: AppendEntryHeader(nil, StateVersion, sqs.Time(index))})
 		}
 		if index%digestInterval == 0 {
@@ -35,8 +34,7 @@ func TestDigestsAtMultiples(t *testing.T) {
 	}
 }
 
-// TestDigestsGivenOutStay: later entries do not change a list that was handed
-// out, or is on its way into a snapshot.
+// Later entries do not modify a digest list that was returned to a caller or captured by a snapshot.
 func TestDigestsGivenOutStay(t *testing.T) {
 	m := New(newMemoryBodies(), nil)
 	m.Apply(&raft.Log{Index: digestsKept * digestInterval, Data: AppendEntryHeader(nil, StateVersion, 1)})
@@ -49,8 +47,7 @@ func TestDigestsGivenOutStay(t *testing.T) {
 	}
 }
 
-// TestDigestPassesFarJump: a jump over very many indexes costs no more than
-// the digests that are kept.
+// A jump over very many indexes computes only the digests that are kept.
 func TestDigestPassesFarJump(t *testing.T) {
 	m := New(newMemoryBodies(), nil)
 	m.Apply(&raft.Log{Index: 1 << 60, Data: AppendEntryHeader(nil, StateVersion, 1)})
@@ -59,7 +56,7 @@ func TestDigestPassesFarJump(t *testing.T) {
 	}
 }
 
-// TestDigestTellsResultsApart: entries that end otherwise have other digests.
+// Entries with different outcomes have different digests.
 func TestDigestTellsResultsApart(t *testing.T) {
 	outcomes := []Outcome{
 		{},
@@ -88,8 +85,8 @@ func TestDigestTellsResultsApart(t *testing.T) {
 	}
 }
 
-// TestFullDigest: it is the one in the snapshot of the same moment, of another
-// machine with the same state, and of no other state.
+// The full digest equals the one in a snapshot taken at the same time and that of another machine with the same state.
+// It differs for any other state.
 func TestFullDigest(t *testing.T) {
 	m := newTestMachine(t)
 	randomLog(m, 1, 200)

@@ -28,8 +28,7 @@ func TestEntryRoundTrip(t *testing.T) {
 	}
 }
 
-// TestEntryCutOff: an entry that ends anywhere but between two operations is
-// refused.
+// A truncated entry is rejected unless it ends between two operations.
 func TestEntryCutOff(t *testing.T) {
 	entry := AppendEntryHeader(nil, StateVersion, 5)
 	whole := map[int]bool{len(entry): true}

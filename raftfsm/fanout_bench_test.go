@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// fanOutMachine has a topic with so many subscriptions, each of a queue of its own.
+// fanOutMachine returns a machine with one topic and the given number of subscriptions, each to its own queue.
 func fanOutMachine(tb testing.TB, subscriptions int, attributes ...sns.Attribute) *testMachine {
 	tb.Helper()
 	m := newTestMachine(tb)
@@ -38,8 +38,7 @@ func (m *testMachine) publishEntry(tb testing.TB) []byte {
 	return b
 }
 
-// BenchmarkFanOut measures copies: publishes to 100 queues, with and without a
-// filter policy that lets them pass.
+// BenchmarkFanOut measures publishes to 100 queues, with and without a filter policy that matches them.
 func BenchmarkFanOut(b *testing.B) {
 	for name, attributes := range map[string][]sns.Attribute{
 		"plain": nil, "filtered": {{Name: sns.FilterPolicyAttribute, Value: `{"kind":["order","bill"]}`}},
@@ -58,8 +57,7 @@ func BenchmarkFanOut(b *testing.B) {
 	}
 }
 
-// BenchmarkRender measures what a hand-out of an envelope costs, the signature
-// known and not.
+// BenchmarkRender measures rendering an envelope for delivery, with and without a cached signature.
 func BenchmarkRender(b *testing.B) {
 	m := fanOutMachine(b, 1)
 	m.must(AddSigningKey{Key: testSigningKey(), First: true})

@@ -19,7 +19,7 @@ import (
 // fanOutLoad is one log entry of publishes to a topic.
 type fanOutLoad struct {
 	subscriptions, publishes int
-	policies                 bool // each queue has one, which the first publish evaluates
+	policies                 bool // whether each queue has a policy, which the first publish evaluates
 	maxCopies                uint64
 }
 
@@ -31,14 +31,14 @@ func fanOutLoads(subscriptions int) map[string]fanOutLoad {
 	}
 }
 
-// No log entry makes many copies, neither of a publish to very many subscriptions nor of very many
-// publishes: all other requests wait while it is applied.
+// The copies made by one log entry are bounded, even with very many subscriptions or publishes, because all other
+// requests wait while the entry is applied.
 func TestFanOutPauses(t *testing.T) {
 	rounds := testenv.Size(t, 2, 5, 5)
 	for name, load := range fanOutLoads(testenv.Size(t, 3000, 20_000, 20_000)) {
 		t.Run(name, func(t *testing.T) {
 			m := load.machine(t)
-			var copies []uint64 // by entry
+			var copies []uint64 // number of copies made by each entry
 			load.publish(t, m, rounds, func(apply func()) {
 				before := m.state.topics.Census()[0].Delivered
 				apply()
@@ -55,7 +55,7 @@ func TestFanOutPauses(t *testing.T) {
 func BenchmarkFanOutPauses(b *testing.B) {
 	for name, load := range fanOutLoads(20_000) {
 		b.Run(name, func(b *testing.B) {
-			defer debug.SetGCPercent(debug.SetGCPercent(-1)) // the collector's work is not the entry's
+			defer debug.SetGCPercent(debug.SetGCPercent(-1)) // exclude GC time from the measurement
 			var longest time.Duration
 			for b.Loop() {
 				runtime.GC()
@@ -82,7 +82,7 @@ func (l fanOutLoad) machine(tb testing.TB) *testMachine {
 	return m
 }
 
-// publish applies the load and the pulses that complete it, each entry through measure.
+// publish applies the load and the ticks that complete its fan-out, passing each entry's apply call to measure.
 func (l fanOutLoad) publish(tb testing.TB, m *testMachine, rounds int, measure func(apply func())) {
 	tb.Helper()
 	operations := bytes.Repeat(AppendOperation(nil, Origin{}, m.publishEntry(tb)), l.publishes)

@@ -19,8 +19,7 @@ func testReceipt() sqs.Receipt {
 	return sqs.Receipt{Incarnation: 3, Sequence: 1 << 40, ReceiveNumber: 2, ReceivedAt: 1_700_000_000_123}
 }
 
-// TestHandleGolden: handles are in the hands of clients when a node is
-// upgraded, so their form does not change.
+// Clients hold receipt handles across node upgrades, so the handle format must not change.
 func TestHandleGolden(t *testing.T) {
 	s := Settings{HandleKeys: []HandleKey{testKey(1, 0)}}
 	const want = "AQEAAAAAAAAAAwAAAQAAAAAAAAAAAgAAAYvP5Wh7wtkcSaTFvq44YB-sULrEJA"
@@ -47,8 +46,8 @@ func TestHandleRoundTrip(t *testing.T) {
 	}
 }
 
-// TestHandleTampered changes every character of a handle into every other, and
-// tries the texts that a lax decoder takes for the same.
+// TestHandleTampered replaces each character of a handle with every other, and tries variants that a lax decoder would
+// treat as equal.
 func TestHandleTampered(t *testing.T) {
 	s := Settings{HandleKeys: []HandleKey{testKey(1, 0), testKey(2, 1<<62)}}.published()
 	text := s.MintHandle(testReceipt())
@@ -69,8 +68,7 @@ func TestHandleTampered(t *testing.T) {
 	}
 }
 
-// TestHandleOfAnotherFormat: a later format is not read as this one, although
-// the same key has signed it.
+// A handle in a later format is rejected, even if it is signed with a known key.
 func TestHandleOfAnotherFormat(t *testing.T) {
 	s := Settings{HandleKeys: []HandleKey{testKey(1, 0)}}
 	b, err := handleEncoding.DecodeString(s.MintHandle(testReceipt()))
@@ -93,8 +91,7 @@ func TestHandleOfAnotherCluster(t *testing.T) {
 	}
 }
 
-// TestHandleKeyByReceiveTime: which key signs depends on the receipt alone, so
-// that a repeated answer has the same handle after a change of keys.
+// The signing key depends only on the receipt, so that a repeated response has the same handle after key rotation.
 func TestHandleKeyByReceiveTime(t *testing.T) {
 	old := Settings{HandleKeys: []HandleKey{testKey(1, 500)}}
 	both := Settings{HandleKeys: []HandleKey{testKey(1, 500), testKey(2, 1000)}}

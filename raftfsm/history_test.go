@@ -7,8 +7,8 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// grow adds so many entries, some of them in new terms, and returns the history after each.
-// Its first entry begins a term, as that of another leader does.
+// grow adds the given number of entries, some in new terms, and returns the history after each. The first entry starts
+// a new term, as under a new leader.
 func grow(r *rand.Rand, h History, entries int) (all []History) {
 	term := h.Mark().Start.Term + 1 + r.Uint64N(2)
 	for range entries {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// filledUpdate has one change of each kind, with a value in every field.
+// filledUpdate returns an update with one change of each kind, with every field set.
 func filledUpdate() iam.Update {
 	return iam.Update{IfRevision: 300, Changes: []iam.Change{
 		filled[iam.CreateAccount](), filled[iam.UpdateAccount](), filled[iam.DeleteAccount](),
@@ -27,7 +27,7 @@ const shopAccount = "333333333333"
 
 func updateOf(changes ...iam.Change) iam.Update { return iam.Update{Changes: changes} }
 
-// identityLog has each change refused, and leaves a value in every field of the identities.
+// identityLog first applies each kind of change so that it is rejected, then sets every field of the IAM state.
 func identityLog(m *testMachine) {
 	for _, c := range filledUpdate().Changes {
 		m.do(updateOf(c))
@@ -48,7 +48,7 @@ func identityLog(m *testMachine) {
 
 func cloneOf(t *testing.T, m *testMachine) *Machine {
 	t.Helper()
-	clone, err := m.Clone(func() ReadBody { return nil }) // by way of a snapshot's bytes
+	clone, err := m.Clone(func() ReadBody { return nil }) // Clone goes through a serialized snapshot
 	if err != nil {
 		t.Fatal(err)
 	}

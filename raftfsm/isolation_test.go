@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// withNil runs f while a part of the machine is missing, so that its first use panics.
+// withNil runs f with *part set to nil, so that the first use of that part of the machine panics.
 func withNil[T any](part **T, f func()) {
 	kept := *part
 	defer func() { *part = kept }()
@@ -43,7 +43,7 @@ func TestPanicInIAMUpdateFailsOnlyThatUpdate(t *testing.T) {
 	}
 	m.expectPanicOf("UpdateIdentities")
 	m.must(create)
-	m.restoreSelf() // the session keeps the error
+	m.restoreSelf() // the session's cached error must survive a snapshot
 }
 
 func TestPanicInSettingFailsOnlyThatCommand(t *testing.T) {
@@ -77,7 +77,7 @@ func TestPanicInRepeatedReceiveExecutesItAgain(t *testing.T) {
 	m.expectPanicOf("CheckReceipt")
 }
 
-// A watcher runs on one replica only, so it must not change what that replica decides.
+// A watcher runs on only one replica, so its panic must not change that replica's state.
 func TestPanicInWatcherDoesNotChangeTheState(t *testing.T) {
 	watched, other := isolatingMachine(t), isolatingMachine(t)
 	watched.Watch(func(Step) { panic("planted") })

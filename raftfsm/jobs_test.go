@@ -18,8 +18,7 @@ func redrivePolicy(queue string) sns.Attribute {
 	return sns.Attribute{Name: sns.RedrivePolicy, Value: `{"deadLetterTargetArn":"` + testQueueARN(queue) + `"}`}
 }
 
-// subscribeEndpoint makes a confirmed subscription to the topic "hooks", with the dead-letter
-// queue "failed".
+// subscribeEndpoint creates a confirmed subscription to the topic "hooks", with the dead-letter queue "failed".
 func (m *testMachine) subscribeEndpoint(n int, p sns.Protocol, attributes ...sns.Attribute) sns.SubscriptionKey {
 	m.t.Helper()
 	key := sns.SubscriptionKey{Topic: testTopic("hooks"), ID: subscriptionID(n)}
@@ -41,7 +40,7 @@ func (m *testMachine) publishTexts(topic string, n int) {
 	}
 }
 
-// attemptAll ends an attempt of each job with a verdict, and returns what was sent.
+// attemptAll reports one attempt with the given verdict for each pending delivery, and returns the payloads sent.
 func (m *testMachine) attemptAll(verdict sns.Verdict) (sent [][]byte) {
 	m.t.Helper()
 	var c sns.ReportAttempts
@@ -59,7 +58,7 @@ func (m *testMachine) attemptAll(verdict sns.Verdict) (sent [][]byte) {
 	return sent
 }
 
-// redriveFor lets time pass with the Pulses that are due in it.
+// redriveFor advances time by d, applies the ticks that become due, and returns the redrive's progress.
 func (m *testMachine) redriveFor(d time.Duration, key sns.SubscriptionKey) sns.RedriveProgress {
 	end := m.now.Add(d)
 	for at, ever := m.NextTick(); ever && at < end; at, ever = m.NextTick() {
@@ -71,7 +70,7 @@ func (m *testMachine) redriveFor(d time.Duration, key sns.SubscriptionKey) sns.R
 	return deliveries.Redrive
 }
 
-// jobLog leaves jobs in all phases, for TestReplayOldLogs.
+// jobLog leaves pending deliveries in every phase, for TestReplayOldLogs.
 func jobLog(m *testMachine) {
 	policy := `{"healthyRetryPolicy":{"minDelayTarget":1,"maxDelayTarget":60,"numRetries":5,"backoffFunction":"geometric"}}`
 	left, redriven := m.subscribeEndpoint(1, sns.Email), m.subscribeEndpoint(2, sns.HTTP, sns.Attribute{Name: sns.DeliveryPolicy, Value: policy})
@@ -85,8 +84,8 @@ func jobLog(m *testMachine) {
 	m.redriveFor(time.Second, redriven)
 }
 
-// TestDeadLettersOfJobs: they are what was posted, with the text and signature of its protocol,
-// unless that was an event for a function or cannot be a message of a queue.
+// The dead letter of a failed delivery is the posted payload, with its protocol's text and signature. The exceptions
+// are Lambda events and payloads that are not valid SQS messages.
 func TestDeadLettersOfJobs(t *testing.T) {
 	m := newTestMachine(t)
 	m.must(AddSigningKey{Key: testSigningKey()})
@@ -117,8 +116,8 @@ func TestDeadLettersOfJobs(t *testing.T) {
 	}
 }
 
-// TestRedriveToEndpoint: at its rate, across a snapshot and a pause, each of its own dead
-// letters once, but for those that a consumer has.
+// A redrive keeps its rate across a snapshot and a pause. It redelivers each of the subscription's own dead letters
+// once, except those that are in flight to a consumer.
 func TestRedriveToEndpoint(t *testing.T) {
 	m := newTestMachine(t)
 	key := m.subscribeEndpoint(1, sns.HTTP, rawDelivery)
@@ -147,7 +146,7 @@ func TestRedriveToEndpoint(t *testing.T) {
 	}
 }
 
-// TestRedriveToQueue: nothing is taken while the queue is missing, and a group keeps its order.
+// A redrive takes no messages while the target queue is missing, and preserves the order within a group.
 func TestRedriveToQueue(t *testing.T) {
 	m := newTestMachine(t)
 	key, fifo := sns.SubscriptionKey{Topic: testTopic("t.fifo"), ID: subscriptionID(1)}, []sqs.Attribute{{Name: sqs.FifoQueue, Value: "true"}}

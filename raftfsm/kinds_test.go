@@ -31,8 +31,7 @@ func bodiesOf(c Command) int {
 	return builtin.describe(c).Bodies
 }
 
-// TestKindNumbers holds the numbers that are on disks. Lines may be added to
-// it, never changed.
+// TestKindNumbers pins the kind numbers, which are stored on disk. Lines may be added, but never changed.
 func TestKindNumbers(t *testing.T) {
 	wantCommands := []string{
 		"1 SendMessageBatch", "2 ReceiveMessage", "3 DeleteMessageBatch", "4 ChangeMessageVisibilityBatch",
@@ -96,8 +95,7 @@ func rows(kinds []fsm.Kind) []string {
 	return list
 }
 
-// TestEveryCommandHasAKind finds the types of the cores that have the marker
-// method of a command or a result.
+// TestEveryCommandHasAKind checks that every sqs and sns type with a command or result marker method has a kind.
 func TestEveryCommandHasAKind(t *testing.T) {
 	for _, core := range []string{"sqs", "sns"} {
 		marked := map[string][]string{}
@@ -149,7 +147,7 @@ func declarations(t *testing.T, dir string) []ast.Decl {
 	return decls
 }
 
-// filledCommands has one command of each kind, with a value in every field.
+// filledCommands returns one command of each kind, with every field set.
 func filledCommands() []Command {
 	return []Command{
 		filled[sqs.CreateQueue](), filled[sqs.DeleteQueue](), filled[sqs.GetQueueUrl](),
@@ -191,17 +189,17 @@ func filledTarget() target.Target {
 	return target.Target{ID: filled[target.ID](), SourceARN: "d", Spec: spec}
 }
 
-// filledForm is of a version that there is.
+// filledForm returns a Form with every field set and a valid state version.
 func filledForm() Form {
 	c := filled[Form]()
 	c.Settings.Version = StateVersion
 	return c
 }
 
-// filledPublish is without contents, which travel beside it.
+// filledPublish returns a PublishBatch without message contents, which are encoded separately from the command.
 func filledPublish() sns.PublishBatch {
 	c := filled[sns.PublishBatch]()
-	c.Urgent = false // never in the log
+	c.Urgent = false // Urgent is never written to the log
 	for i := range c.Entries {
 		c.Entries[i].Content = nil
 	}
@@ -225,10 +223,10 @@ func filledResults() []Result {
 	}
 }
 
-// filled is a value of type T without a zero anywhere in its exported fields.
+// filled returns a T whose exported fields are all nonzero, recursively.
 func filled[T any]() T {
 	var v T
-	n := uint64(200) // numbers of two bytes as varints
+	n := uint64(200) // large enough to need two varint bytes
 	fill(reflect.ValueOf(&v).Elem(), &n)
 	return v
 }
@@ -296,8 +294,7 @@ func TestCommandRoundTrip(t *testing.T) {
 	}
 }
 
-// TestManyTagKeys: a request may ask for the removal of more tags than a topic or a
-// queue can have.
+// An untag request may list more keys than a topic or queue can have tags.
 func TestManyTagKeys(t *testing.T) {
 	keys := make([]string, 16_000) // about what a request can hold
 	for _, c := range []Command{
@@ -310,7 +307,7 @@ func TestManyTagKeys(t *testing.T) {
 	}
 }
 
-// TestCommandCutOff: no command ends before its end, and none goes on after it.
+// Decoding rejects a command that is truncated or has trailing bytes.
 func TestCommandCutOff(t *testing.T) {
 	for _, c := range filledCommands() {
 		b, err := AppendCommand(nil, c, bodiesFor(c))
@@ -376,8 +373,7 @@ func TestDecodeCommandOfUnknownKind(t *testing.T) {
 	}
 }
 
-// TestBodiesAliasTheInput: the content of a message is not copied on its way
-// from the log to Bodies.
+// Message bodies are not copied between the log entry and Bodies.
 func TestBodiesAliasTheInput(t *testing.T) {
 	c := sqs.SendMessageBatch{Entries: make([]sqs.SendEntry, 1)}
 	b, err := AppendCommand(nil, c, [][]byte{[]byte("body")})
@@ -402,7 +398,7 @@ func TestCommandName(t *testing.T) {
 	}
 }
 
-// TestInternerTellsApart: strings that share a slot do not become each other.
+// The interner distinguishes strings that hash to the same slot.
 func TestInternerTellsApart(t *testing.T) {
 	var names interner
 	for i := range 10_000 {

@@ -16,12 +16,12 @@ func machineInVersion(t *testing.T, version uint32) *testMachine {
 	return m
 }
 
-// denyProduction keeps topics out of a queue with the tag env=prod, which deliveries under a legacy policy do not see.
+// denyProduction denies deliveries to a queue tagged env=prod. Under legacy semantics, deliveries do not see the tag.
 const denyProduction = `{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":"*","Action":"*"},` +
 	`{"Effect":"Deny","Principal":"*","Action":"*","Condition":{"StringEquals":{"aws:ResourceTag/env":"prod"}}}]}`
 
-// taggedQueueLog subscribes a queue with that tag and policy, and returns a function that publishes
-// and reports whether the queue has got the message.
+// taggedQueueLog subscribes a queue that has the tag env=prod and the policy denyProduction. The returned function
+// publishes a message and reports whether the queue received it.
 func taggedQueueLog(m *testMachine) (delivers func() bool) {
 	q := testQueue("tagged")
 	m.must(sns.CreateTopic{Topic: testTopic("tagged")})
@@ -42,7 +42,7 @@ func TestDeliveriesKeepTheirMeaningUntilThePolicyIsSetAgain(t *testing.T) {
 		command Command
 		want    bool
 	}{
-		{sqs.SetQueueAttributes{Queue: q, Attributes: same}, true}, // members of the earlier release may still be there
+		{sqs.SetQueueAttributes{Queue: q, Attributes: same}, true}, // members may still be running the earlier release
 		{SetVersion{Version: 5}, true},
 		{sqs.CreateQueue{Queue: q, Attributes: same}, true},
 		{sqs.SetQueueAttributes{Queue: q, Attributes: []sqs.Attribute{{Name: sqs.VisibilityTimeout, Value: "60"}}}, true},

@@ -16,7 +16,7 @@ func (m *testMachine) drops() (totals loss.Totals, recent []loss.Record) {
 	return totals, recent
 }
 
-// failingHook has two deliveries pending for a webhook whose dead-letter queue is "failed".
+// failingHook creates a webhook subscription with two pending deliveries and the dead-letter queue "failed".
 func failingHook(m *testMachine) sns.SubscriptionKey {
 	key := m.subscribeEndpoint(1, sns.HTTP, sns.Attribute{
 		Name: sns.DeliveryPolicy, Value: `{"healthyRetryPolicy":{"minDelayTarget":1,"maxDelayTarget":1,"numRetries":0}}`,
@@ -34,7 +34,8 @@ func denyTopics(m *testMachine, queue string) {
 	m.must(sqs.SetQueueAttributes{Queue: testQueue(queue), Attributes: []sqs.Attribute{{Name: sqs.Policy, Value: policy}}})
 }
 
-// unfinishedFanOut publishes twice to more subscriptions than one entry serves, and returns the last of them.
+// unfinishedFanOut publishes twice to more subscriptions than one log entry can serve, and returns the last
+// subscription.
 func unfinishedFanOut(m *testMachine) sns.SubscriptionID {
 	m.must(sns.CreateTopic{Topic: testTopic("t")})
 	for i := range sns.MaxSteps + 1 {
@@ -191,7 +192,7 @@ func TestQueuesTakeCopiesAboveTheirMaximumMessageSize(t *testing.T) {
 	m.wantVisible("small", 2)
 }
 
-// A member that takes over has the record from its log or from a snapshot.
+// The record of a dropped message must survive a snapshot, because a new leader gets it from its log or a snapshot.
 func TestDropIsRecentForAnHourAndCountedForGood(t *testing.T) {
 	m := newTestMachine(t)
 	m.must(sns.CreateTopic{Topic: testTopic("t")})

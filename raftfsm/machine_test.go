@@ -16,7 +16,7 @@ import (
 
 const testStart sqs.Time = 1_700_000_000_000
 
-// testMachine is a formed Machine that is told what to do one entry at a time.
+// testMachine is a bootstrapped Machine that tests drive one log entry at a time.
 type testMachine struct {
 	*Machine
 	t      testing.TB
@@ -35,7 +35,7 @@ func newTestMachine(t testing.TB) *testMachine {
 	return m
 }
 
-// entry makes an entry of commands, with a body for each SendEntry.
+// entry builds a log entry from commands, with a body for each SendEntry.
 func (m *testMachine) entry(commands ...Command) *raft.Log {
 	m.t.Helper()
 	m.index++
@@ -52,7 +52,7 @@ func (m *testMachine) entry(commands ...Command) *raft.Log {
 	return l
 }
 
-// testContents are the contents that a command has in an entry.
+// testContents returns the test message bodies for command c in the entry at index.
 func testContents(c Command, index uint64) (contents [][]byte) {
 	for i := range bodiesOf(c) {
 		contents = append(contents, fmt.Appendf(nil, "content %d.%d", index, i))
@@ -65,7 +65,7 @@ func (m *testMachine) do(c Command) Outcome {
 	return m.responded(c, m.Apply(m.entry(c)).(*Applied).Outcomes[0])
 }
 
-// responded adds the answer to the outcome of a question, whose entry has none.
+// responded fills in the result if c is a read, because applying a read produces no result.
 func (m *testMachine) responded(c Command, o Outcome) Outcome {
 	if IsQuestion(c) && o.Err == nil {
 		o, _ = m.Read(m.now, c)
@@ -138,8 +138,7 @@ func isCode(err error, code sqs.Code) bool {
 	return ok && e.Code == code
 }
 
-// TestEntryOfManyOperations: each operation of an entry has an outcome of its
-// own, and configurations have none.
+// Each operation in an entry has its own outcome, and Raft configuration entries have none.
 func TestEntryOfManyOperations(t *testing.T) {
 	m, q := newTestMachine(t), testQueue("q")
 	first := m.entry(sqs.CreateQueue{Queue: q}, sqs.DeleteQueue{Queue: testQueue("none")}, testSend(q, 1))
@@ -169,8 +168,7 @@ func TestEntryOfManyOperations(t *testing.T) {
 	})
 }
 
-// TestTimeNeverGoesBack: an entry of a leader whose clock is behind does not
-// lengthen a lease.
+// An entry from a leader whose clock is behind does not extend a visibility timeout.
 func TestTimeNeverGoesBack(t *testing.T) {
 	m, q := newTestMachine(t), testQueue("q")
 	m.must(sqs.CreateQueue{Queue: q})
@@ -240,7 +238,7 @@ func TestForm(t *testing.T) {
 	}
 }
 
-// TestSetSettingChangesRules: a setting holds from the next command on.
+// A changed setting takes effect from the next command.
 func TestSetSettingChangesRules(t *testing.T) {
 	m, q := newTestMachine(t), testQueue("q")
 	m.must(sqs.CreateQueue{Queue: q})
@@ -280,8 +278,7 @@ func TestTick(t *testing.T) {
 	})
 }
 
-// TestPanicIsIsolated: a panic costs the command its answer and the queue its
-// service, and nothing else.
+// A panic fails its command and takes its queue out of service, but affects nothing else.
 func TestPanicIsIsolated(t *testing.T) {
 	m, q, other := newTestMachine(t), testQueue("q"), testQueue("other")
 	m.letPanic = false
@@ -319,8 +316,7 @@ func TestPanicIsIsolated(t *testing.T) {
 	m.must(sqs.DeleteQueue{Queue: q})
 }
 
-// TestTickPanicIsIsolated: a Pulse that panics damages the queue that it was at, and
-// the next one goes on with the others.
+// A tick that panics marks the queue it was processing as damaged, and the next tick continues with the others.
 func TestTickPanicIsIsolated(t *testing.T) {
 	m, q, other := newTestMachine(t), testQueue("q"), testQueue("other")
 	m.letPanic = false
@@ -345,7 +341,7 @@ func TestTickPanicIsIsolated(t *testing.T) {
 	}
 }
 
-// spoil breaks the index of a queue, as no command can: its leases are lost.
+// spoil corrupts a queue's index of in-flight messages, which no command can do.
 func (m *testMachine) spoil(q sqs.QueueKey) { m.spoilField(q, "deadlines") }
 
 func (m *testMachine) spoilField(q sqs.QueueKey, name string) {
@@ -354,7 +350,7 @@ func (m *testMachine) spoilField(q sqs.QueueKey, name string) {
 	reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem().SetZero()
 }
 
-// TestPanicsThatEndTheProcess are those that no answer can make good.
+// TestPanicsThatEndTheProcess covers the panics that cannot be turned into an error response.
 func TestPanicsThatEndTheProcess(t *testing.T) {
 	header := slices.Clip(AppendEntryHeader(nil, StateVersion, testStart))
 	cases := []struct {
@@ -381,8 +377,7 @@ func TestPanicsThatEndTheProcess(t *testing.T) {
 	}
 }
 
-// TestMissingBody: a body that this node lost is a fault of the node, not of
-// the state.
+// A missing body is an error local to this node, and does not affect the replicated state.
 func TestMissingBody(t *testing.T) {
 	m, q := newTestMachine(t), testQueue("q")
 	m.must(sqs.CreateQueue{Queue: q})
@@ -397,8 +392,8 @@ func TestMissingBody(t *testing.T) {
 	}
 }
 
-// TestViewsDuringApply is for the race detector: what the leader asks for
-// waiters runs beside apply.
+// TestViewsDuringApply lets the race detector check the leader's reads for long polls, which run concurrently with
+// apply.
 func TestViewsDuringApply(t *testing.T) {
 	m, q := newTestMachine(t), testQueue("q")
 	m.must(sqs.CreateQueue{Queue: q})

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// callLog is an Observer that notes each call, and the applied index during it.
+// callLog is an Observer that records each call and the applied index at the time of the call.
 type callLog struct {
 	machine *Machine
 	calls   []string

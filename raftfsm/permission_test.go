@@ -10,17 +10,16 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// sendPolicy lets a topic send to a queue, as consoles and tools write it.
+// sendPolicy returns a policy that lets a topic send to a queue, in the form that consoles and tools generate.
 func sendPolicy(queue, topic string) string {
 	return fmt.Sprintf(`{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"Service":"sns.amazonaws.com"},`+
 		`"Action":"sqs:SendMessage","Resource":"%s","Condition":{"ArnEquals":{"aws:SourceArn":"%s"}}}]}`, testQueueARN(queue), topicARN(topic))
 }
 
-// TestPoliciesAreParsedBefore: a publish finds the policies of its queues parsed,
-// also after a restart.
+// Queue policies are already parsed when a publish needs them, even after a restart.
 func TestPoliciesAreParsedBefore(t *testing.T) {
 	if testenv.Race {
-		testenv.LeaveTo(t, "test") // the race detector allocates, too
+		testenv.LeaveTo(t, "test") // the race detector adds its own allocations
 	}
 	const queues = 21
 	key := func(i int) sqs.QueueKey { return sqs.QueueKey{Account: "000000000000", Name: fmt.Sprint("q", i)} }
@@ -51,8 +50,7 @@ func TestPoliciesAreParsedBefore(t *testing.T) {
 	check(restored)
 }
 
-// TestPermissionsAreForgotten: what is known of policies is bounded by those that
-// queues have now.
+// The policy cache holds only the policies that queues currently have.
 func TestPermissionsAreForgotten(t *testing.T) {
 	m, q := newTestMachine(t), testQueue("q")
 	m.must(sqs.CreateQueue{Queue: q})
@@ -69,12 +67,12 @@ func TestPermissionsAreForgotten(t *testing.T) {
 	}
 }
 
-// TestRestoreForgetsDecisions: those of before were about another region.
+// Restore clears cached policy decisions, because they may have been made for another region.
 func TestRestoreForgetsDecisions(t *testing.T) {
 	machineIn := func(region string) *testMachine {
 		m, q := newTestMachine(t), testQueue("q")
 		m.must(SetSetting{Name: "region", Value: region})
-		policy := sqs.Attribute{Name: sqs.Policy, Value: sendPolicy("q", "t")} // of us-east-1
+		policy := sqs.Attribute{Name: sqs.Policy, Value: sendPolicy("q", "t")} // the policy's ARNs are in us-east-1
 		m.must(sqs.CreateQueue{Queue: q, Attributes: []sqs.Attribute{policy}})
 		m.must(sns.CreateTopic{Topic: testTopic("t")})
 		m.must(sns.Subscribe{
@@ -98,8 +96,8 @@ func TestRestoreForgetsDecisions(t *testing.T) {
 	}
 }
 
-// TestCostlyPolicies: a publish to queues whose policies take long goes on with
-// Pulses, at the same place whether decisions are remembered or not.
+// A publish to queues with expensive policies is continued by ticks. It is split at the same point whether or not the
+// decisions are cached.
 func TestCostlyPolicies(t *testing.T) {
 	const queues = 100
 	resources := strings.Repeat(`"*a*0*x",`, 800) + `"*"`

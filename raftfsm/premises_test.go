@@ -15,7 +15,8 @@ var (
 	guardedTopic = sns.TopicKey(guardedQueue)
 )
 
-// enforcing sets up a user, a queue and a topic, and returns the premises of a decision about them.
+// enforcing enables access enforcement and creates a user, a queue and a topic. It returns the preconditions of an
+// authorization decision about them.
 func (m *testMachine) enforcing(withTags bool) Premises {
 	account := guardedQueue.Account
 	m.must(SetSetting{"access", "enforce"})
@@ -75,7 +76,7 @@ func TestWhatOutdatesPremises(t *testing.T) {
 	}
 }
 
-// TestRepetitionKeepsItsFirstResponse: else a request that is decided anew could be executed twice.
+// A repeated operation returns its first response. Otherwise a request that is authorized again could execute twice.
 func TestRepetitionKeepsItsFirstResponse(t *testing.T) {
 	m := newTestMachine(t)
 	send := &Guarded{m.enforcing(false), testSend(guardedQueue, 1)}
@@ -111,7 +112,7 @@ func TestGuardTravels(t *testing.T) {
 	}
 }
 
-// TestGuardBytes holds what is on disks: the encoding of premises, and their fingerprints.
+// TestGuardBytes pins the on-disk encoding of preconditions and their fingerprints.
 func TestGuardBytes(t *testing.T) {
 	const want = "x\x01\x03KEY\a\x01\f000000000000\aguarded\x00\x8a\xcf\u036d\xb5\xf4\u06c9D\x01\xdd\xf7\xb2\xf5\x85\xbb\u0102:\x05"
 	m := machineInVersion(t, GuardVersion)

@@ -1,7 +1,7 @@
 //go:build !race
 
-// Type-checking the standard library from its source is slow under the race
-// detector, and has nothing to race.
+// This file is excluded under the race detector: type-checking the standard library from source is slow there, and
+// these tests have no concurrency.
 
 package raftfsm_test
 
@@ -22,9 +22,8 @@ import (
 	"testing"
 )
 
-// pureImports is all that the cores may import beside pure/: nothing of it can tell one
-// replica from another. Hashes with a seed of the process (hash/maphash),
-// reflection and the toolchain's Unicode tables are not among it.
+// pureImports lists what the state machines may import besides pure/. These packages behave identically on every
+// replica. Per-process seeded hashes (hash/maphash), reflection and the toolchain's Unicode tables are excluded.
 var pureImports = []string{
 	"bytes", "cmp", "container/heap", "crypto/md5", "crypto/sha256", "encoding/base64",
 	"encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math",
@@ -36,24 +35,21 @@ var pureImports = []string{
 	"holdfast.internal/internal/pure/share", "holdfast.internal/internal/pure/sorted", "holdfast.internal/internal/services/eventbridge/timer", "holdfast.internal/internal/pure/usage",
 }
 
-// policyImports are those that package policy may have besides. TestParsersBehaveAsReleased
-// covers the two parsers, and reflect only compares decoded JSON.
+// policyImports lists the extra imports allowed in package policy. TestParsersBehaveAsReleased covers the two parsers,
+// and reflect only compares decoded JSON.
 var policyImports = []string{"encoding/json", "net/netip", "reflect"}
 
-// impure are functions of pure packages that read the clock of the machine or
-// wait for it.
+// impure lists the functions of allowed packages that read or wait for the local clock.
 var impure = []string{
 	"time.Now", "time.Since", "time.Until", "time.After", "time.AfterFunc", "time.NewTimer",
 	"time.NewTicker", "time.Sleep", "time.Tick", "time.Local",
 }
 
-// orderedWalks are the functions that may take a walk over a map, because
-// they put its keys in order.
+// orderedWalks lists the functions that may consume a map iterator, because they sort its elements.
 var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.SortedStableFunc"}
 
-// TestCoresArePure keeps the cores deterministic: no I/O, clock, randomness,
-// goroutine, channel or lock; no calculation with floats; no walk over a map in its random order; no
-// use of the toolchain's Unicode tables.
+// TestCoresArePure keeps the state machines deterministic. It forbids I/O, clocks, randomness, goroutines, channels,
+// locks, floating-point arithmetic, unordered map iteration and the toolchain's Unicode tables.
 func TestCoresArePure(t *testing.T) {
 	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/pure/arns", "../internal/services/cloudwatch", "../internal/raftfsm/fsm", "../internal/services/lambda", "../internal/raftfsm/loss", "../internal/pure/metricdata", "../internal/pure/semantics", "../internal/pure/unicode15"}
 	dirs = append(dirs, "../internal/services/eventbridge/eventformat", "../internal/services/eventbridge/eventrule", "../internal/services/eventbridge/events", "../internal/pure/jsonscan", "../internal/services/eventbridge/scheduler", "../internal/pure/share", "../internal/pure/sorted", "../internal/pure/target", "../internal/services/eventbridge/timer", "../internal/pure/usage")
@@ -73,7 +69,7 @@ func TestCoresArePure(t *testing.T) {
 	}
 }
 
-// TestPurityTestFindsIt plants what TestCoresArePure looks for.
+// TestPurityTestFindsIt checks that each construct forbidden by TestCoresArePure is detected.
 func TestPurityTestFindsIt(t *testing.T) {
 	plants := map[string]string{
 		"import":     "import _ \"os\"",
@@ -112,23 +108,23 @@ func TestPurityTestFindsIt(t *testing.T) {
 	}
 }
 
-// One importer serves all packages, so that what they import is checked once.
+// All packages share one importer, so that each dependency is type-checked once.
 var (
 	sourceFiles    = token.NewFileSet()
 	sourceImporter = importer.ForCompiler(sourceFiles, "source", nil)
 )
 
-// inspector collects what is impure in one package.
+// inspector collects the purity violations in one package.
 type inspector struct {
 	fset     *token.FileSet
 	info     *types.Info
 	ordered  map[ast.Node]bool // arguments of orderedWalks
-	imports  []string          // that are allowed
+	imports  []string          // allowed import paths
 	problems []string
 }
 
-// findGOROOT tells the importer where the standard library is, which a test binary built with
-// -trimpath does not know.
+// findGOROOT sets the standard library's location for the importer, because a test binary built with -trimpath does not
+// know it.
 func findGOROOT(t *testing.T) {
 	t.Helper()
 	if build.Default.GOROOT != "" {
@@ -203,7 +199,7 @@ func (in *inspector) inspect(n ast.Node) bool {
 	return true
 }
 
-// inspectCall finds the walks of package maps that nobody sorts.
+// inspectCall reports iterators from package maps whose results are not sorted.
 func (in *inspector) inspectCall(n *ast.CallExpr) {
 	name := types.ExprString(n.Fun)
 	if slices.Contains(orderedWalks, name) {
@@ -215,8 +211,8 @@ func (in *inspector) inspectCall(n *ast.CallExpr) {
 	}
 }
 
-// isFloat reports whether a calculation of type t may be rounded in one way
-// here and in another there. Constants and comparisons are exact.
+// isFloat reports whether arithmetic on type t may round differently across platforms. Constants and comparisons are
+// exact.
 func isFloat(t types.Type) bool {
 	basic, ok := t.Underlying().(*types.Basic)
 	return ok && basic.Info()&types.IsUntyped == 0 && basic.Info()&(types.IsFloat|types.IsComplex) != 0

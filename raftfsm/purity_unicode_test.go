@@ -19,18 +19,18 @@ var (
 		`|(strings|bytes)\.(EqualFold|To(Lower|Upper|Title)(Special)?|Title|TrimSpace|Fields|FieldsSeq)` +
 		`|strconv\.((Append)?Quote(Rune)?(ToGraphic)?|IsPrint|IsGraphic))$`)
 
-	// unicodeVerbs matches the verbs of package fmt that ask whether a character is printable.
+	// unicodeVerbs matches the fmt verbs whose output depends on whether a character is printable.
 	unicodeVerbs = regexp.MustCompile(`%[-#\d.*]*q|%#[Uv]`)
 
 	// errorFormatters return a Go error, whose text is never replicated.
 	errorFormatters = []string{"fmt.Errorf", "malformed"}
 
-	// outsideApply are functions that apply never calls: texts for people, and the editing of
-	// policies before they are proposed.
+	// outsideApply lists functions that apply never calls. They format human-readable text, or edit policies before
+	// they are proposed.
 	outsideApply = []string{"Error", "excerpt", "hasLabel", "quote"}
 )
 
-// The machine has locks and cannot pass TestCoresArePure, but its settings are parsed in apply.
+// Package raftfsm uses locks and cannot pass TestCoresArePure. It needs this check because apply parses its settings.
 func TestMachineUsesNoUnicodeTables(t *testing.T) {
 	in := &inspector{fset: sourceFiles, info: &types.Info{}}
 	for _, f := range parseProduct(t, in.fset, ".") {
@@ -43,9 +43,9 @@ func TestMachineUsesNoUnicodeTables(t *testing.T) {
 
 // inspectUnicode finds direct and indirect uses of the toolchain's Unicode tables.
 func (in *inspector) inspectUnicode(f *ast.File) {
-	packages := map[string]string{} // by their names in this file
+	packages := map[string]string{} // import paths, keyed by their names in this file
 	for _, spec := range f.Imports {
-		imported, _ := strconv.Unquote(spec.Path.Value) // it was parsed
+		imported, _ := strconv.Unquote(spec.Path.Value) // cannot fail, because the file was parsed
 		name := path.Base(imported)
 		if spec.Name != nil {
 			name = spec.Name.Name

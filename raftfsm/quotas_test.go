@@ -12,7 +12,7 @@ import (
 
 func TestQuotas(t *testing.T) {
 	const before, tenant, after = "111111111110", "111111111111", "111111111112"
-	const most = 300 // more than a page of the directory of topics
+	const most = 300 // more than one page of the topic directory
 	for name, c := range map[string]struct {
 		quotas iam.Quotas
 		create func(sqs.QueueKey) Command
@@ -47,7 +47,7 @@ func TestQuotas(t *testing.T) {
 				}
 			}
 			m.restoreSelf()
-			m.must(create(tenant, 0)) // it exists
+			m.must(create(tenant, 0)) // succeeds because the resource already exists
 			m.must(create(after, most))
 			m.must(c.remove)
 			rivals := m.Apply(m.entry(create(tenant, most), create(tenant, most+1))).(*Applied).Outcomes

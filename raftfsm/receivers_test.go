@@ -9,9 +9,8 @@ import (
 	"holdfast.internal/sns"
 )
 
-// TestEntryBoundsFanOut: however many publishes an entry has, it makes 1,000 copies
-// at most. The others follow with Pulses, which find steps in every entry, and each
-// subscription gets each publish once and in order.
+// A log entry makes at most 1,000 copies, however many publishes it has. Ticks make the remaining copies, and get part
+// of every entry's step budget. Each subscription receives each publish once and in order.
 func TestEntryBoundsFanOut(t *testing.T) {
 	const receivers, publishes = 100, 30
 	m := newTestMachine(t)
@@ -53,7 +52,7 @@ func TestEntryBoundsFanOut(t *testing.T) {
 	if n := apply("t", 0, publishes, false); n != sns.MaxSteps {
 		t.Errorf("%d publishes to %d subscriptions: got %d copies in an entry, want %d", publishes, receivers, n, sns.MaxSteps)
 	}
-	// While something waits, others leave half of an entry to Pulses.
+	// While a fan-out is pending, other publishes leave half of an entry's step budget to ticks.
 	if n := apply("other", 0, publishes, false); n != sns.MaxSteps/2 {
 		t.Errorf("got %d copies, want %d", n, sns.MaxSteps/2)
 	}
@@ -80,7 +79,7 @@ func TestEntryBoundsFanOut(t *testing.T) {
 	}
 }
 
-// publishCommand is an encoded publish of one message.
+// publishCommand returns an encoded publish of one message.
 func publishCommand(t *testing.T, topic, text string) []byte {
 	t.Helper()
 	message := sns.Message{TopicARN: topicARN(topic), Text: []byte(text)}
@@ -92,8 +91,7 @@ func publishCommand(t *testing.T, topic, text string) []byte {
 	return b
 }
 
-// TestFanOutSteps: what a publish will cost is known without the lock, and after a
-// restore.
+// The fan-out cost of a publish is available without taking the lock, including after a restore.
 func TestFanOutSteps(t *testing.T) {
 	m := newTestMachine(t)
 	m.must(sns.CreateTopic{Topic: testTopic("t")})

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestRefusalsOfFormat1 reads refusals without their sentence, and writes them with an empty one.
+// Errors in format 1 are decoded without their message text, and encoded with an empty one.
 func TestRefusalsOfFormat1(t *testing.T) {
 	for _, c := range []struct {
 		head       string

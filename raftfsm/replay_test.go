@@ -19,18 +19,16 @@ import (
 
 var recordLog = flag.String("record-log", "", "write testdata/logs/NAME.log anew, instead of replaying it")
 
-// TestReplayOldLogs replays logs that older programs wrote. Every one must
-// still be read and give the results and the state that it gave then; a change
-// of behaviour belongs behind a new state version, with a log of its own.
+// TestReplayOldLogs replays logs that older releases wrote. Each must still be readable and produce the same results
+// and state as it did then. A change of behaviour needs a new state version, with its own log.
 //
-// The digests of v1 are those that c823ed7 works out when the words of refusals and the
-// answers to questions are left out. The log of a version that is not released yet may be
-// written anew:
+// The v1 digests are those that c823ed7 computes when error texts and read responses are omitted. The log of an
+// unreleased version may be recorded again:
 //
 //	go test ./raftfsm -run TestReplayOldLogs -record-log v3
 //
-// A log is a file of entries with their sizes (varints); beside it is a text
-// with the running digest at its end and the hash of a snapshot taken there.
+// A log file is a sequence of entries, each prefixed with its size as a varint. A text file next to it holds the final
+// running digest and the hash of a snapshot taken at the end.
 func TestReplayOldLogs(t *testing.T) {
 	if *recordLog != "" {
 		record(t, filepath.Join("testdata", "logs", *recordLog+".log"))
@@ -94,7 +92,7 @@ func sessionLog(m *testMachine) {
 	}
 }
 
-// record makes a log with every kind of command.
+// record writes a log file with every kind of command.
 func record(t *testing.T, name string) {
 	t.Helper()
 	m := newTestMachine(t)

@@ -12,12 +12,13 @@ import (
 
 var retryWindow = SetSetting{Name: "send-retry-window", Value: "30s"}
 
-// testAttempt is an attempt to send two messages.
+// testAttempt returns a SendAttempt of two messages.
 func testAttempt(call byte, retry bool) sqs.SendAttempt {
 	return sqs.SendAttempt{Batch: testSend(testQueue("retried"), 2), Call: sqs.CallID{1: call}, Retry: retry}
 }
 
-// retryLog has a call that is retried in time and too late, and one whose first attempt comes second.
+// retryLog applies a call that is retried both within and after the retry window, and a call whose retry arrives before
+// its first attempt.
 func retryLog(m *testMachine) {
 	m.must(retryWindow)
 	m.must(sqs.CreateQueue{Queue: testQueue("retried")})
@@ -56,7 +57,7 @@ func TestSendAttemptsOverARestore(t *testing.T) {
 	}
 }
 
-// Gateways take a window as the sign that every member knows SendAttempt.
+// Gateways treat a nonzero retry window as proof that every member supports SendAttempt.
 func TestSendAttemptsWaitForTheirVersion(t *testing.T) {
 	m := &testMachine{t: t, Machine: New(newMemoryBodies(), nil), now: testStart}
 	seed := formedSettings()

@@ -19,15 +19,15 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// The timers are a service that uses nothing but package fsm. A timer keeps a body until it is
-// due, and then sends to the queue of its own name.
+// These types define a test service of timers that depends only on package fsm. A timer holds a message body until it
+// is due, and then sends to the queue with the same name.
 type (
 	timer struct {
 		Name, Policy string
 		Due          sqs.Time
 		Body         uint64
 	}
-	setTimer   timer // travels with one body
+	setTimer   timer // command that carries one message body
 	getTimer   struct{ Name string }
 	timerError struct{ Reason string }
 	timers     struct{ list []timer }
@@ -170,7 +170,7 @@ func withTimers(t *testing.T) *Registry {
 	return r
 }
 
-// timerMachine has timers, a queue "q", and the given state version.
+// timerMachine returns a machine with the timer service, a queue "q" and the given state version.
 func timerMachine(t *testing.T, version uint32) *testMachine {
 	t.Helper()
 	m := &testMachine{t: t, bodies: newMemoryBodies(), now: testStart}
@@ -237,7 +237,7 @@ func TestPanicIsChargedToTheServiceThatPanicked(t *testing.T) {
 	m.must(sqs.CreateQueue{Queue: faulty})
 	m.setTimer(Origin{}, setTimer{Name: "faulty"})
 	m.setTimer(Origin{}, setTimer{Name: "q"})
-	m.Resource(KeyOf(timerID("faulty"))) // now cached
+	m.Resource(KeyOf(timerID("faulty"))) // puts the resource in the cache
 	if err := m.do(Tick{}).Err; !reflect.DeepEqual(err, &timerError{"panicked"}) || m.state.queues.Damaged(faulty) || m.Resource(KeyOf(timerID("faulty"))).Exists {
 		t.Errorf("a send without its body: got %v, want the timer removed and its queue intact", err)
 	}
@@ -348,7 +348,7 @@ func TestNewRegistryRejectsConflicts(t *testing.T) {
 	}
 }
 
-// changedTimers are timers whose Apply and Read are replaced.
+// changedTimers is the timer service with Apply and Read overridden.
 type changedTimers struct {
 	*timers
 	apply func(*timers) (any, error)
@@ -367,7 +367,7 @@ func TestReplicasAgreeWhenAServiceDoesNotInvalidate(t *testing.T) {
 		m := timerMachine(t, StateVersion)
 		m.must(SetSetting{Name: "access", Value: "enforce"})
 		m.setTimer(Origin{}, setTimer{Name: "q"})
-		if cached { // by a request to this replica
+		if cached { // as if a request to this replica had cached the resource
 			m.Resource(key)
 		}
 		m.changeTimers(func(s *timers) (any, error) {

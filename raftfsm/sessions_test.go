@@ -19,7 +19,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// operationEntry is an entry with one operation.
+// operationEntry returns a log entry with one operation.
 func (m *testMachine) operationEntry(o Origin, c Command) *raft.Log {
 	m.t.Helper()
 	m.index++
@@ -33,21 +33,21 @@ func (m *testMachine) operationEntry(o Origin, c Command) *raft.Log {
 	return l
 }
 
-// as applies a command in an entry of its own.
+// as applies a command from origin o in its own log entry.
 func (m *testMachine) as(o Origin, c Command) Outcome {
 	m.t.Helper()
 	return m.responded(c, m.Apply(m.operationEntry(o, c)).(*Applied).Outcomes[0])
 }
 
-// TestSessions plays testdata/sessions: a conversation with one Machine that has
-// the queue q, each command in an entry of its own.
+// TestSessions runs the scripts in testdata/sessions against one Machine that has the queue q. Each command gets its
+// own log entry. The directives are:
 //
 //	open session=N
 //	do session=N number=N [acks=1-3,7] [at=D]     the command is the input: send, receive, return, delete, count, missing
 //	advance by=D
-//	show                                           the sessions
+//	show                                          list the sessions
 //
-// Rewrite the expected answers with 'go test ./raftfsm -run TestSessions -rewrite'.
+// Rewrite the expected output with 'go test ./raftfsm -run TestSessions -rewrite'.
 func TestSessions(t *testing.T) {
 	datadriven.Walk(t, "testdata/sessions", func(t *testing.T, path string) {
 		s := &sessionScript{testMachine: newTestMachine(t)}
@@ -137,7 +137,7 @@ func (s *sessionScript) command(name string) Command {
 	return nil
 }
 
-// show lists the sessions: their finished numbers, and those with a result.
+// show lists each session with its finished operation numbers and the numbers that have a cached result.
 func (s *sessionScript) show() string {
 	var b strings.Builder
 	for _, one := range s.state.sessions.list {
@@ -157,7 +157,7 @@ func (s *sessionScript) show() string {
 	return b.String()
 }
 
-// outcomeText tells an outcome with the index of the entry that decided it.
+// outcomeText formats an outcome with the index of the entry that produced it.
 func outcomeText(o Outcome) string {
 	text := fmt.Sprintf("entry %d: ", o.Index)
 	if o.Err != nil {
@@ -181,8 +181,8 @@ func outcomeText(o Outcome) string {
 	return text + "done\n"
 }
 
-// sessionModel is the plainest form of the rules: it decides which operations are
-// executed, and has a second Machine, without sessions, execute them.
+// sessionModel is a simple reference implementation of the session rules. It decides which operations execute, and runs
+// them on a second Machine without sessions.
 type sessionModel struct {
 	*testMachine
 	sessions map[uint64]*modelSession
@@ -230,8 +230,7 @@ func (m *sessionModel) do(o Origin, c Command, bodiesOfEntry uint64) Outcome {
 	return outcome
 }
 
-// executed applies a command with the contents that it has in an entry of the
-// Machine under test.
+// executed applies a command to the model, using the same message bodies as the given entry of the Machine under test.
 func (m *sessionModel) executed(c Command, entry uint64) Outcome {
 	m.index++
 	b, err := AppendCommand(nil, c, testContents(c, entry))
@@ -242,7 +241,7 @@ func (m *sessionModel) executed(c Command, entry uint64) Outcome {
 	return m.responded(c, m.Apply(&raft.Log{Index: m.index, Type: raft.LogCommand, Data: data}).(*Applied).Outcomes[0])
 }
 
-// current leaves of a receive's messages those that are in flight since.
+// current filters an earlier receive's result down to the messages that are still in flight from that receive.
 func (m *sessionModel) current(c Command, before Outcome) (Outcome, bool) {
 	received, ok := before.Result.(sqs.ReceiveMessageResult)
 	if !ok {
@@ -258,11 +257,10 @@ func (m *sessionModel) current(c Command, before Outcome) (Outcome, bool) {
 	return Outcome{Result: sqs.ReceiveMessageResult{Messages: current}}, len(current) > 0
 }
 
-// TestSessionsAgainstModel: random operations of three sessions, with repetitions,
-// acknowledgements in any order, and pauses. Every answer is the model's, and in
-// the end the queues are as if every operation had come once. On the way the
-// Machine is saved and restored, and a replica that gets the log in larger
-// batches ends in the same state.
+// TestSessionsAgainstModel applies random operations from three sessions, with retries, out-of-order acknowledgements
+// and pauses. Every response must match the model, and the queues must end as if each operation had arrived once. The
+// Machine is snapshotted and restored during the run, and a replica that applies the log in larger batches must reach
+// the same state.
 func TestSessionsAgainstModel(t *testing.T) {
 	for seed := range uint64(40) {
 		r := rand.New(rand.NewPCG(seed, 1))
@@ -291,8 +289,8 @@ type sessionWorld struct {
 	r        *rand.Rand
 	m        *testMachine
 	model    *sessionModel
-	next     [4]uint64             // number of the next new operation, by session
-	commands map[[2]uint64]Command // by session and number
+	next     [4]uint64             // last operation number used, indexed by session
+	commands map[[2]uint64]Command // keyed by session and operation number
 	receipts []sqs.Receipt
 
 	executed, repeated, refused int
@@ -351,7 +349,7 @@ func (w *sessionWorld) count(got Outcome, executed bool) {
 	}
 }
 
-// operation is a new one or a repetition, with some acknowledgements.
+// operation returns a new or repeated operation, with random acknowledgements.
 func (w *sessionWorld) operation(session uint64) (Origin, Command) {
 	last := w.next[session]
 	o := Origin{Session: session, Number: last + 1}
@@ -394,7 +392,7 @@ func (w *sessionWorld) command() Command {
 	}
 }
 
-// restore goes on with a Machine that was made of a snapshot.
+// restore replaces the Machine with one restored from its snapshot.
 func (w *sessionWorld) restore() {
 	w.t.Helper()
 	snapshot := snapshotOf(w.t, w.m.Machine)
@@ -427,8 +425,7 @@ func (w *sessionWorld) compareReplica() {
 	}
 }
 
-// TestSessionIsFull: results that nobody acknowledges are bounded, and an
-// acknowledgement makes room.
+// A session caches a bounded number of unacknowledged results, and an acknowledgement frees capacity.
 func TestSessionIsFull(t *testing.T) {
 	m := newTestMachine(t)
 	m.must(OpenSession{Session: 1})
@@ -453,8 +450,7 @@ func TestSessionIsFull(t *testing.T) {
 	}
 }
 
-// TestOldestGapIsClosed: acknowledgements with gaps do not make the state grow
-// without end.
+// Acknowledgements with gaps do not make the state grow without bound.
 func TestOldestGapIsClosed(t *testing.T) {
 	s := &session{kept: map[uint64]kept{1: {}, 3: {}, 5: {}}}
 	for n := uint64(2); len(s.finished) < maxOpenNumbers; n += 2 {
@@ -469,7 +465,7 @@ func TestOldestGapIsClosed(t *testing.T) {
 	}
 }
 
-// TestIdlestSessionEnds when there are too many.
+// When there are too many sessions, the one that has been idle longest ends.
 func TestIdlestSessionEnds(t *testing.T) {
 	m := newTestMachine(t)
 	for id := range uint64(maxSessions) {
@@ -494,8 +490,7 @@ func TestIdlestSessionEnds(t *testing.T) {
 	}
 }
 
-// TestSessionsInSnapshot: a snapshot has the sessions as they were when it was
-// begun, and they count in the full digest.
+// A snapshot holds the sessions as of the moment it was taken, and sessions are part of the full digest.
 func TestSessionsInSnapshot(t *testing.T) {
 	m := newTestMachine(t)
 	m.must(OpenSession{Session: 1, Node: "n1"})
@@ -534,7 +529,7 @@ func TestSessionsInSnapshot(t *testing.T) {
 	}
 }
 
-// TestRepetitionInOneEntry: an operation may come twice in one entry.
+// A repeated operation may appear twice in the same log entry.
 func TestRepetitionInOneEntry(t *testing.T) {
 	m := newTestMachine(t)
 	m.must(sqs.CreateQueue{Queue: testQueue("q")})

@@ -13,11 +13,11 @@ import (
 	"time"
 )
 
-// backend is a node that says who it is, and whether it is ready.
+// backend is a fake node that responds with its name and reports its readiness.
 type backend struct {
 	*httptest.Server
 	unready atomic.Bool
-	aborts  atomic.Bool // requests, by breaking the connection
+	aborts  atomic.Bool // if set, requests fail with a broken connection
 }
 
 func newBackend(t *testing.T, name string) *backend {
@@ -39,11 +39,10 @@ func newBackend(t *testing.T, name string) *backend {
 	return b
 }
 
-// serveBalancer serves the backends behind one address and waits until so many are
-// ready.
+// serveBalancer starts a balancer in front of the endpoints and waits until `ready` of them are ready.
 func serveBalancer(t *testing.T, ready int, endpoints ...string) (*Balancer, *httptest.Server) {
 	t.Helper()
-	b, err := New(endpoints, &http.Transport{}) // which waits for a machine that stands still
+	b, err := New(endpoints, &http.Transport{}) // no transport timeouts, because the machine may stall
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +69,7 @@ func await(t *testing.T, b *Balancer, ready int) {
 	}
 }
 
-// ask posts n requests and counts the answers by their first word.
+// ask posts n requests and counts the responses by their first word.
 func ask(t *testing.T, url string, n int) map[string]int {
 	t.Helper()
 	counts := map[string]int{}
@@ -112,8 +111,7 @@ func TestRequestsGoAround(t *testing.T) {
 	}
 }
 
-// expectRefusal wants the status, in a form that clients of AWS take for that of a
-// gateway.
+// expectRefusal checks that url returns the given status, in a form that AWS clients treat as a gateway error.
 func expectRefusal(t *testing.T, url string, status int) {
 	t.Helper()
 	resp, err := http.Get(url)
@@ -146,7 +144,7 @@ func TestOtherPortsOfTheNodes(t *testing.T) {
 	}
 	b.unready.Store(true)
 	await(t, balancer, 1)
-	otherA.unready.Store(true) // which nobody asks
+	otherA.unready.Store(true) // the balancer never checks this node
 	request := httptest.NewRequest(http.MethodPost, "/", strings.NewReader("body"))
 	for range 4 {
 		response := httptest.NewRecorder()
@@ -175,8 +173,7 @@ func TestOtherPortsRespondWhileNoneIsReady(t *testing.T) {
 	}
 }
 
-// Nodes of which none was ready when it was asked last are asked again: the machine
-// may have stood still.
+// If no node was ready at the last check, the balancer checks again, because the machine may have stalled.
 func TestNoneIsReadyAsksAgain(t *testing.T) {
 	a := newBackend(t, "a")
 	b, err := New([]string{a.URL}, &http.Transport{})
@@ -194,7 +191,7 @@ func TestNodeThatIsGoneIsPassedOver(t *testing.T) {
 	a, b := newBackend(t, "a"), newBackend(t, "b")
 	balancer, server := serveBalancer(t, 2, a.URL, b.URL)
 	a.Close()
-	balancer.nodes[0].ready.Store(true) // as long as nobody has looked
+	balancer.nodes[0].ready.Store(true) // as if no readiness check had noticed the failure yet
 	if got := ask(t, server.URL, 4); got["b"] != 4 {
 		t.Errorf("got %v, want all from b", got)
 	}

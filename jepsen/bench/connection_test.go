@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// responding serves one connection at a time: each request gets the next of the
-// answers, written in the given pieces.
+// responding returns a connection to a server that handles one connection at a time. Each request gets the next
+// response, written in the given pieces.
 func responding(t *testing.T, responses ...[]string) *connection {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -33,7 +33,7 @@ func responding(t *testing.T, responses ...[]string) *connection {
 				}
 				for _, piece := range responses[0] {
 					conn.Write([]byte(piece))
-					time.Sleep(time.Millisecond) // so that the pieces arrive apart
+					time.Sleep(time.Millisecond) // so that the pieces arrive separately
 				}
 				last := strings.Contains(strings.Join(responses[0], ""), "close")
 				responses = responses[1:]
@@ -91,7 +91,7 @@ func TestRoundTripRefusesWhatItCannotFrame(t *testing.T) {
 
 func TestRoundTripDialsAgainAfterTheConnectionBroke(t *testing.T) {
 	c := responding(t,
-		[]string{"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nclose"}, // and breaks
+		[]string{"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nclose"}, // the server closes the connection mid-body
 		[]string{"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"},
 	)
 	if _, _, err := c.roundTrip(t.Context(), get); err == nil {

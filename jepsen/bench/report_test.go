@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// What was measured is set against the goals for the nodes that were loaded, and
-// nothing else is.
+// Measurements are compared only with the targets that apply to the number of nodes under load.
 func TestAims(t *testing.T) {
 	send := Measured{Phase: phaseSend, Batch: 1, Connections: 64, Ratio: 0.4, FloorRate: 40_000}
 	batch := Measured{Phase: phaseSend, Batch: maxBatch, Connections: 64, Ratio: 1, Rate: 60_000}

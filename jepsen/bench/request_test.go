@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// parseRequest reads a request as a server does and checks its frame.
+// parseRequest parses a request as a server would and checks its HTTP framing.
 func parseRequest(t *testing.T, b []byte) (*http.Request, []byte) {
 	t.Helper()
 	in := bufio.NewReader(bytes.NewReader(b))

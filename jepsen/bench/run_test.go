@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// TestMain plays the echo server when Run starts this binary as one.
+// TestMain runs the echo server instead of the tests when Run starts this binary with EchoCommand.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == EchoCommand {
 		if err := Echo(context.Background(), os.Stdout); err != nil {
@@ -26,16 +26,16 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// fakeSQS keeps bodies in memory and hands each out once. It speaks as much of
-// both protocols as this package does, and has a topic.
+// fakeSQS keeps message bodies in memory and delivers each once. It implements as much of both protocols as this
+// package uses, and has one topic.
 type fakeSQS struct {
 	mu         sync.Mutex
 	changed    *sync.Cond
 	queues     map[string][]string
-	subscribed []string // URLs of queues
+	subscribed []string // URLs of the queues subscribed to the topic
 	handed     int
 	deleted    int
-	asked      map[string]int // questions, by action
+	asked      map[string]int // request counts by action
 }
 
 func newFakeSQS(t *testing.T) (*fakeSQS, string) {
@@ -220,8 +220,7 @@ func TestReadsAreMeasured(t *testing.T) {
 	}
 }
 
-// A machine that stands still for the whole time of a measurement finds it over when it
-// goes on: something is measured all the same.
+// Run still measures something if the duration has already elapsed when work starts, as after a machine stall.
 func TestRunMeasuresSomethingInNoTime(t *testing.T) {
 	_, endpoint := newFakeSQS(t)
 	report, err := Run(t.Context(), Options{Endpoints: []string{endpoint}, Connections: 2, Duration: 1}, &bytes.Buffer{})
@@ -265,7 +264,7 @@ func TestOptionsAreChecked(t *testing.T) {
 	}
 }
 
-// A load generator that collects garbage competes with what it measures.
+// The load generator must not allocate: its garbage collection would compete for CPU with the server under test.
 func TestSendingDoesNotAllocate(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header()["Content-Length"] = []string{"2"}
@@ -282,8 +281,7 @@ func TestSendingDoesNotAllocate(t *testing.T) {
 	ctx := t.Context()
 	w.send(ctx, callSend)
 	own := testing.AllocsPerRun(200, func() { w.requests[callSend].setStamp(1); w.latency.record(time.Millisecond) })
-	// The server of the test allocates in this process too, so the answer is
-	// parsed apart from it.
+	// The test server also allocates in this process, so response parsing is measured separately.
 	head := []byte("HTTP/1.1 200 OK\r\nDate: x\r\nContent-Type: y\r\nContent-Length: 2\r\nx-amzn-RequestId: z\r\n\r\n")
 	own += testing.AllocsPerRun(200, func() { _, _, _, _ = parseHead(head) })
 	handles := make([][]byte, 0, 10)

@@ -61,7 +61,7 @@ func TestScaleLoadHasItsSize(t *testing.T) {
 			if err := chosen[0].prepare(l, t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			done, err := l.run(t.Context(), 0) // an operation on each connection
+			done, err := l.run(t.Context(), 0) // a zero duration runs one operation on each connection
 			if err != nil {
 				t.Fatal(err)
 			}

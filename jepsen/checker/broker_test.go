@@ -12,17 +12,16 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// A small broker in virtual time, driven by random clients and killed now and
-// then, shows two things: the checks accept every history of a correct broker,
-// and they find the mistakes that a broker is likely to make.
+// This file simulates a small broker in virtual time, with random clients and occasional kills. It shows that the
+// checker accepts every history of a correct broker, and that it finds the bugs a broker is likely to have.
 
 const (
 	tick       = time.Millisecond
-	look       = 50 * tick // how often a long poll looks
+	look       = 50 * tick // how often a long poll checks for messages
 	visibility = 2 * time.Second
 )
 
-// mistake is one way in which the broker is wrong.
+// mistake is a bug injected into the simulated broker.
 type mistake string
 
 const (
@@ -50,25 +49,25 @@ type stored struct {
 	firstAt   int64
 	deleted   bool
 	deletedAt time.Duration
-	extended  time.Duration // what the last change added
+	extended  time.Duration // time added by the last visibility change
 
-	epoch        int // of the latest hand-out
+	epoch        int // broker epoch of the latest delivery
 	group, dedup string
 	sequence     int
 }
 
-// broker is the queue, and the faults that it has.
+// broker is a simulated queue, optionally with an injected bug.
 type broker struct {
 	random   *rand.Rand
 	mistake  mistake
 	messages []*stored
 	handles  map[string]*stored
-	epoch    int // rises with each kill
+	epoch    int // incremented on each kill
 	ids      int
 
 	fifo     bool
 	sequence int
-	known    map[string]*stored // by deduplication id
+	known    map[string]*stored // keyed by deduplication ID
 }
 
 func (b *broker) send(now time.Duration, o *history.Operation) {
@@ -115,7 +114,7 @@ func (b *broker) receive(now time.Duration, o *history.Operation) {
 	}
 }
 
-// handle is that of the latest hand-out.
+// handle returns the receipt handle of m's latest delivery.
 func (b *broker) handle(m *stored) string { return fmt.Sprintf("%s#%d@%d", m.id, m.count, m.epoch) }
 
 func (b *broker) act(now time.Duration, o *history.Operation) {
@@ -146,7 +145,7 @@ func (b *broker) act(now time.Duration, o *history.Operation) {
 	}
 }
 
-// kill ends the process and starts it again, with what the mistake leaves.
+// kill simulates a crash and restart, and corrupts the state according to b.mistake.
 func (b *broker) kill(now time.Duration) {
 	b.epoch++
 	b.killFIFO()
@@ -176,7 +175,7 @@ func (b *broker) kill(now time.Duration) {
 	}
 }
 
-// simulation drives the broker.
+// simulation runs random clients against the broker in virtual time.
 type simulation struct {
 	random     *rand.Rand
 	broker     *broker
@@ -184,31 +183,31 @@ type simulation struct {
 	operations []*history.Operation
 	clients    [6]client
 	bodies     int
-	asked      [150][2]string // the latest groups and deduplication ids
-	lag        int            // milliseconds that a request and an answer are on their way at most
+	asked      [150][2]string // recently used pairs of group and deduplication ID
+	lag        int            // maximum network delay of a request or response, in milliseconds
 }
 
-// client is one client: idle until a moment, or waiting for an answer.
+// client is a simulated client, which is either idle or waiting for a response.
 type client struct {
 	idleUntil time.Duration
-	asked     *history.Operation // nil if idle
-	response  *history.Operation // nil until it took effect
+	asked     *history.Operation // outstanding request; nil if idle
+	response  *history.Operation // nil until the request has taken effect
 	effectAt  time.Duration
 	backAt    time.Duration
 	handles   []string
-	late      []string // FIFO: handles that are used when their leases are over
+	late      []string // FIFO only: receipt handles to use after their visibility timeouts expire
 }
 
-// quickly is the lag of a machine that has nothing else to do.
+// quickly is the network delay on an idle machine, in milliseconds.
 const quickly = 10
 
-// newSimulation is a simulation of a standard queue.
+// newSimulation returns a simulation of a standard queue.
 func newSimulation(seed uint64, m mistake) *simulation {
 	random := rand.New(rand.NewPCG(seed, 0))
 	return &simulation{random: random, broker: &broker{random: random, mistake: m, handles: map[string]*stored{}}, lag: quickly}
 }
 
-// run returns the history of a run of the given length, with a drain.
+// run simulates the given duration, drains the queue and returns the history.
 func (s *simulation) run(length time.Duration) []history.Operation {
 	kill := s.within(500, 3500)
 	for ; s.now < length; s.now += tick {
@@ -230,7 +229,7 @@ func (s *simulation) run(length time.Duration) []history.Operation {
 	return history
 }
 
-// within returns a random time of low to high milliseconds.
+// within returns a random duration between low and high milliseconds.
 func (s *simulation) within(low, high int) time.Duration {
 	return time.Duration(low+s.random.IntN(high-low)) * tick
 }
@@ -240,7 +239,7 @@ func (s *simulation) kill() {
 	s.broker.kill(s.now)
 	for i := range s.clients {
 		c := &s.clients[i]
-		c.asked, c.response, c.idleUntil = nil, nil, s.now+100*tick // what it asked stays unknown
+		c.asked, c.response, c.idleUntil = nil, nil, s.now+100*tick // the outcome of its request stays unknown
 	}
 }
 
@@ -276,7 +275,7 @@ func (s *simulation) step(c *client) {
 	}
 }
 
-// ask returns what the client does next.
+// ask returns the client's next operation.
 func (s *simulation) ask(c *client) *history.Operation {
 	if len(c.late) > 3 {
 		h := c.late[0]
@@ -307,7 +306,7 @@ func (s *simulation) ask(c *client) *history.Operation {
 	return s.add(o)
 }
 
-// execute carries an operation out and returns its answer.
+// execute applies an operation to the broker and returns it with the response filled in.
 func (s *simulation) execute(o history.Operation) *history.Operation {
 	o.Outcome = history.OK
 	switch {
@@ -325,7 +324,7 @@ func (s *simulation) execute(o history.Operation) *history.Operation {
 	return &o
 }
 
-// drain receives and deletes for longer than any correct lease lasts.
+// drain receives and deletes messages for longer than any correct visibility timeout lasts.
 func (s *simulation) drain() {
 	call := func(o history.Operation) *history.Operation {
 		o.Call, o.Phase = s.now, history.Drain
@@ -345,7 +344,7 @@ func (s *simulation) drain() {
 
 var judged = checker.Options{Queues: map[string]checker.Queue{"q": {VisibilityTimeout: visibility}}, Drained: true}
 
-// The slow runs are those of a machine on which requests and answers take seconds.
+// The "slow" runs simulate a machine on which requests and responses take seconds.
 func TestACorrectBrokerIsNeverAccused(t *testing.T) {
 	seeds := testenv.Size[uint64](t, 2, 20, 20)
 	covers := func(c checker.Coverage) bool {
@@ -384,7 +383,7 @@ func TestACorrectBrokerIsNeverAccused(t *testing.T) {
 	}
 }
 
-// standardMistakes is what each mistake breaks.
+// standardMistakes maps each injected bug to the property that it violates.
 var standardMistakes = map[mistake]string{
 	losesAcked:      "P1-loss",
 	revivesDeleted:  "P11-delete",
@@ -417,7 +416,7 @@ func TestMistakesAreFound(t *testing.T) {
 			t.Run(queue.name+": "+string(mistake), func(t *testing.T) {
 				for seed := range seeds {
 					options := queue.options
-					options.Cluster = seed == 2 // which excuses some counts
+					options.Cluster = seed == 2 // cluster mode tolerates some jumps in receive counts
 					report := checker.Check(queue.new(seed, mistake).run(queue.length), options)
 					if !slices.Contains(report.Broken(), want) {
 						t.Errorf("seed %d: broken: %v, want %s\n%s", seed, report.Broken(), want, report)

@@ -15,7 +15,7 @@ import (
 
 const second = time.Second
 
-// story builds a history by hand. Times are in seconds.
+// story builds a history one operation at a time. Times are in seconds.
 type story struct {
 	queue      string
 	operations []history.Operation
@@ -54,7 +54,7 @@ func (s *story) receive(call, ret float64, visibility time.Duration, messages ..
 	return s.add(history.Operation{Kind: history.Receive, Max: 10, Visibility: visibility, Messages: messages}, call, ret, history.OK)
 }
 
-// delivered adds a receive of one message by the queue's visibility timeout, 10 s.
+// delivered adds a receive of one message that uses the queue's default visibility timeout of 10 s.
 func (s *story) delivered(id, body string, count int, call, ret float64) *history.Operation {
 	return s.receive(call, ret, history.QueueDefault, out(id, body, count))
 }
@@ -71,7 +71,7 @@ func (s *story) change(handle string, visibility time.Duration, call, ret float6
 	return s.add(history.Operation{Kind: history.Change, Handle: handle, Visibility: visibility}, call, ret, outcome)
 }
 
-// drain ends the story: the messages are handed out and deleted, the queue is empty.
+// drain ends the history: it receives and deletes the messages, then records that the queue is empty.
 func (s *story) drain(at float64, messages ...history.Delivery) {
 	r := s.receive(at, at+0.1, history.QueueDefault, messages...)
 	r.Phase = history.Drain
@@ -102,15 +102,15 @@ func (s *story) check() checker.Report {
 	})
 }
 
-// tale is a story about one queue and the property that it breaks; "" for none.
+// tale is a test case: a history of one queue and the property that it violates, or "" for none.
 type tale struct {
 	name string
 	tell func(*story)
 	want string
 }
 
-// Each broken story breaks one property and no other; the good ones next to
-// them differ in what excuses the broker.
+// Each invalid history violates exactly one property. The valid histories next to it differ only in the detail that
+// makes the broker's behaviour legal.
 func TestEachPropertyCanBeBroken(t *testing.T) {
 	tests := []tale{
 		{"all is well", func(s *story) {
@@ -377,9 +377,9 @@ func TestEachPropertyCanBeBroken(t *testing.T) {
 		property, _, _ := strings.Cut(tale.want, " ")
 		covered[property] = true
 	}
-	covered["P23-restore"] = true // no history shows it; package nemesis checks it
+	covered["P23-restore"] = true // not visible in a history; package nemesis checks this property
 
-	// TestBusHistories and TestScheduleHistories break these.
+	// TestBusHistories and TestScheduleHistories cover these two properties.
 	covered["P29-bus"], covered["P30-schedule"] = true, true
 	for _, p := range checker.Properties() {
 		if !covered[p.Name] {

@@ -2,14 +2,13 @@ package checker_test
 
 import "holdfast.internal/jepsen/history"
 
-// fault says that at a time something was broken in a cluster.
+// fault records a cluster fault at the given time.
 func (s *story) fault(at float64) {
 	s.cluster = true
 	s.add(history.Operation{Kind: history.Fault, Text: "cut"}, at, at, history.OK)
 }
 
-// talesOfClusters are about receives that nodes pass on to each other, and that may
-// have been started anew.
+// talesOfClusters returns test cases for receives that are forwarded between nodes and may have been retried.
 func talesOfClusters() []tale {
 	return []tale{
 		{"a count that jumps over a receive that was started anew", func(s *story) {

@@ -15,12 +15,12 @@ func on(queue string, tell func(*story)) func(*story) {
 	return func(s *story) { tell(s.in(queue)) }
 }
 
-// operate adds a pause or resume, or a park or unpark of a group, that takes half a second.
+// operate adds a half-second operation that pauses or resumes the queue, or parks or unparks a group.
 func (s *story) operate(kind history.Kind, group string, at float64, outcome history.Outcome) {
 	s.add(history.Operation{Kind: kind, Group: group}, at, at+0.5, outcome)
 }
 
-// take adds a receive of one message with a handle of its own, and returns the delivery.
+// take adds a receive of one message with a new receipt handle, and returns the delivery.
 func (s *story) take(d history.Delivery, count int, at float64) history.Delivery {
 	d.Count, d.Handle = count, fmt.Sprint(d.MessageID, "@", at)
 	s.receive(at, at+0.5, history.QueueDefault, d)
@@ -159,7 +159,7 @@ func talesOfDeferrals() []tale {
 	}
 }
 
-// invoke adds an invocation that takes half a second, and reports success for the first messages.
+// invoke adds a half-second invocation that reports success for the first `succeeded` messages.
 func (s *story) invoke(at float64, status, succeeded int, messages ...history.Delivery) {
 	o := s.add(history.Operation{Kind: history.Invocation, Status: status, Messages: messages}, at, at+0.5, history.OK)
 	for _, m := range messages[:succeeded] {

@@ -11,7 +11,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// checkInTurn judges operations that follow each other, and requires a violation with some words, or none.
+// checkInTurn checks a sequential history. It expects a violation of property whose text contains words, or no
+// violation if words is empty.
 func checkInTurn(t *testing.T, name string, operations []history.Operation, property, words string) {
 	t.Helper()
 	for i := range operations {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// The mistakes of a FIFO queue.
+// Bugs that can be injected into a FIFO queue.
 const (
 	looksAtHeads   mistake = "takes what is visible of a group, whatever is in flight before it"
 	queuesAtTail   mistake = "hands out what came back after the rest of its group"
@@ -30,15 +30,14 @@ const (
 	simulatedGroups = 16
 )
 
-// newFIFOSimulation is a simulation of a FIFO queue.
+// newFIFOSimulation returns a simulation of a FIFO queue.
 func newFIFOSimulation(seed uint64, m mistake) *simulation {
 	random := rand.New(rand.NewPCG(seed, 1))
 	b := &broker{random: random, mistake: m, handles: map[string]*stored{}, fifo: true, known: map[string]*stored{}}
 	return &simulation{random: random, broker: b, lag: quickly}
 }
 
-// askFIFO sends with a new deduplication id, or with one of the latest, now and then
-// to another group.
+// askFIFO returns a send with a new or a recently used deduplication ID. A reused ID sometimes goes to another group.
 func (s *simulation) askFIFO() *history.Operation {
 	s.bodies++
 	o := &history.Operation{
@@ -118,7 +117,7 @@ func (b *broker) receiveFIFO(now time.Duration, o *history.Operation) {
 	}
 }
 
-// killFIFO leaves of a FIFO queue what the mistake leaves.
+// killFIFO corrupts the FIFO state after a kill according to b.mistake.
 func (b *broker) killFIFO() {
 	switch b.mistake {
 	case losesIDs:
@@ -144,7 +143,7 @@ var judgedFIFO = checker.Options{
 	Drained: true,
 }
 
-// fifoMistakes is what each mistake breaks.
+// fifoMistakes maps each injected bug to the property that it violates.
 var fifoMistakes = map[mistake]string{
 	looksAtHeads:   "P8-order",
 	queuesAtTail:   "P8-order",

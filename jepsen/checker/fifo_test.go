@@ -6,8 +6,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// post adds a send of message id to a group; the second letter of the id is its
-// deduplication id. It returns what a first hand-out of the message shows.
+// post adds a send of message id to a group, and returns the message's expected first delivery. The second letter of id
+// is the deduplication ID.
 func (s *story) post(id, group string, sequence int, call, ret float64) history.Delivery {
 	d := out(id, s.body(), 1)
 	d.Group, d.DedupID, d.Sequence = group, id[1:], history.Sequence(fmt.Sprint(sequence))
@@ -18,7 +18,7 @@ func (s *story) post(id, group string, sequence int, call, ret float64) history.
 	return d
 }
 
-// repost adds another send with the deduplication id of d, that got its id.
+// repost adds a duplicate send: it uses d's deduplication ID and returns d's message ID.
 func (s *story) repost(d history.Delivery, call, ret float64) *history.Operation {
 	body := s.body()
 	return s.add(history.Operation{

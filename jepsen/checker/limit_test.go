@@ -2,7 +2,7 @@ package checker_test
 
 import "holdfast.internal/jepsen/history"
 
-// talesOfLimits are of the limits of receives, and of batches.
+// talesOfLimits returns test cases for receive limits and for batches.
 func talesOfLimits() []tale {
 	full := func(tell func(*story)) func(*story) {
 		return func(s *story) {

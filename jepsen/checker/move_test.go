@@ -2,13 +2,14 @@ package checker_test
 
 import "holdfast.internal/jepsen/history"
 
-// in goes on with the story in another queue.
+// in selects the queue for subsequent operations.
 func (s *story) in(queue string) *story {
 	s.queue = queue
 	return s
 }
 
-// exhausted tells of message "a", whose last lease before the dead-letter queue lasts from 3 to 13.
+// exhausted wraps tell in a history where message "a" uses up its receives. Its last visibility timeout before it moves
+// to the dead-letter queue runs from 3 s to 13 s.
 func exhausted(tell func(s *story, body string)) func(*story) {
 	return func(s *story) {
 		body := s.in("source").send("a", 1, 2)

@@ -10,8 +10,8 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// evidence is half a minute of three nodes, of which n1 leads. In second i, n2 answers
-// operation i as entry i+1, and each node is sampled.
+// evidence is a 30-second recording of three nodes with n1 as leader. In second i, n2 responds to operation i, which is
+// log entry i+1, and every node is sampled.
 type evidence struct {
 	operations []history.Operation
 	samples    map[string][]history.Sample
@@ -36,7 +36,7 @@ func newEvidence() *evidence {
 	return e
 }
 
-// outage fails the calls of so many seconds, beside the other operations.
+// outage fails the operations of the first length seconds, and appends others to the history.
 func (e *evidence) outage(length int, others ...history.Operation) {
 	for i := range length {
 		e.operations[i].Outcome, e.operations[i].Status = history.Fail, 503
@@ -44,7 +44,7 @@ func (e *evidence) outage(length int, others ...history.Operation) {
 	e.operations = append(e.operations, others...)
 }
 
-// post adds attempts of the first message, at so many seconds.
+// post adds HTTP delivery attempts of the first message at the given times, in seconds.
 func (e *evidence) post(times ...time.Duration) {
 	e.operations = append(e.operations, history.Operation{Kind: history.Subscribe, Topic: "t", Filter: history.Filter{To: 1}, Outcome: history.OK})
 	for _, at := range times {
@@ -52,7 +52,7 @@ func (e *evidence) post(times ...time.Duration) {
 	}
 }
 
-// nodeTale changes the evidence; want lists the property and node of each violation.
+// nodeTale is a test case that modifies the evidence. want lists the property and node of each expected violation.
 type nodeTale struct {
 	name, want string
 	change     func(*evidence)

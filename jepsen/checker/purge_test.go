@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/jepsen/history"
 )
 
-// ask adds an operation that takes a second, and is refused with code unless that is "".
+// ask adds a one-second operation that fails with the error code, or succeeds if code is "".
 func (s *story) ask(kind history.Kind, at float64, code string) *history.Operation {
 	if code == "" {
 		return s.add(history.Operation{Kind: kind}, at, at+1, history.OK)

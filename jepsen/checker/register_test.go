@@ -50,7 +50,7 @@ func TestRegister(t *testing.T) {
 	}
 }
 
-// The verdict on random histories is that of a search through all orders.
+// On random histories, the register checker agrees with a brute-force search of all orderings.
 func TestRegisterAgreesWithSearch(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	verdicts := map[bool]int{}

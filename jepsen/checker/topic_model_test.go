@@ -16,7 +16,7 @@ const (
 	modelTopicWindow = 3 * time.Second
 )
 
-// modelTopic is the obvious topic. It shares no code with the product or the checks.
+// modelTopic is a naive reference implementation of a topic. It shares no code with the broker or the checker.
 type modelTopic struct {
 	*topicWorld
 	name        string
@@ -31,7 +31,7 @@ type acceptedPublish struct {
 }
 
 type modelSubscriber struct {
-	name, arn string // no arn: not subscribed
+	name, arn string // arn is empty while unsubscribed
 	filter    history.Filter
 	queue     []history.Delivery
 }
@@ -59,7 +59,7 @@ func (t *modelTopic) publish(o *history.Operation) {
 	}
 }
 
-// deduplicate numbers a message, and reports whether it is new.
+// deduplicate assigns m its sequence number and reports whether m is new.
 func (t *modelTopic) deduplicate(m *history.Delivery) bool {
 	for _, a := range t.accepted {
 		known := a.DedupID == m.DedupID && (t.now <= a.at+modelTopicWindow || t.flaw == "window never ends")
@@ -103,14 +103,14 @@ func (t *modelTopic) configure(s *modelSubscriber, o *history.Operation) {
 	o.Value = s.arn
 }
 
-// modelJob is a message on its way to an endpoint.
+// modelJob is a pending delivery to an HTTP endpoint.
 type modelJob struct {
 	topic    *modelTopic
 	to       *modelSubscriber
 	message  history.Delivery
 	level    int
 	failures int
-	term     uint64 // of its last attempt
+	term     uint64 // Raft term of the last attempt
 }
 
 func (j *modelJob) attemptIn(d time.Duration) { j.topic.after(d, j.attempt) }
@@ -126,7 +126,7 @@ func (j *modelJob) attempt() {
 	}
 	j.term = t.term
 	status := []int{200, 404, 0, 0, 429, 429, 500, 500, 503, 503}[t.random.IntN(10)]
-	if status != 0 || t.random.IntN(2) == 0 { // else it fails on the way
+	if status != 0 || t.random.IntN(2) == 0 { // otherwise the request never reaches the endpoint
 		t.note(history.Operation{
 			Kind: history.Post, Topic: t.name, Subscription: j.to.name, Body: j.message.Body, MessageID: j.message.PublishID,
 			Outcome: history.OK, Return: t.now, Status: status,
@@ -137,7 +137,7 @@ func (j *modelJob) attempt() {
 
 func (j *modelJob) report(status int) {
 	switch t := j.topic; {
-	case j.term != t.term: // the leader fell before it had reported
+	case j.term != t.term: // the leader changed before the result was reported
 		j.attempt()
 	case status == http.StatusOK:
 	case status == http.StatusNotFound && t.flaw != "refusal is retried", j.failures == modelRetries, t.errs("job is given up early"):

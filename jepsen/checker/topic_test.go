@@ -39,7 +39,7 @@ func TestCorrectTopicsAreNeverAccused(t *testing.T) {
 	}
 }
 
-// topicFlaws are the flaws that the model can have, with the property that each breaks.
+// topicFlaws maps each bug that can be injected into the model to the property that it violates.
 var topicFlaws = map[string]string{
 	"subscriber is skipped":           "P14-fanout",
 	"unanswered publish goes to some": "P14-fanout",
@@ -83,7 +83,7 @@ func TestFlawsOfTopicsAreFound(t *testing.T) {
 	}
 }
 
-// topicRun is how long the clients of a topicWorld work.
+// topicRun is how long the clients of a topicWorld run.
 const topicRun = 20 * time.Second
 
 // topicWorld runs model topics and their clients in simulated time.
@@ -91,7 +91,7 @@ type topicWorld struct {
 	flaw       string
 	random     *rand.Rand
 	now        time.Duration
-	agenda     []appointment // by time
+	agenda     []appointment // scheduled events, sorted by time
 	ids        int
 	term       uint64
 	registry   map[string]*modelEntry
@@ -123,7 +123,7 @@ func newTopicWorld(seed uint64, flaw string) *topicWorld {
 	return w
 }
 
-// checkAt runs until a time, and judges the history as it is then.
+// checkAt runs the simulation until the given time and checks the history so far.
 func (w *topicWorld) checkAt(until time.Duration) checker.Report {
 	for len(w.agenda) > 0 && w.agenda[0].at < until {
 		next := w.agenda[0]
@@ -151,7 +151,7 @@ func (w *topicWorld) after(d time.Duration, do func()) {
 	w.agenda = slices.Insert(w.agenda, i, appointment{w.now + d, do})
 }
 
-// every repeats a step until a time, with pauses of up to ms after it has called next.
+// every repeats step until the given time. After step calls next, it pauses for up to ms milliseconds.
 func (w *topicWorld) every(ms int64, until time.Duration, step func(next func())) {
 	if w.now < until {
 		w.after(w.upTo(ms), func() { step(func() { w.every(ms, until, step) }) })
@@ -164,8 +164,8 @@ func (w *topicWorld) note(o history.Operation) history.Operation {
 	return o
 }
 
-// call makes a call. Some are refused, and some get no answer: those take effect seconds
-// after their client has gone on, or never.
+// call simulates a client request. Some requests are rejected. Others get no response, and take effect either seconds
+// after the client has moved on, or never.
 func (w *topicWorld) call(o history.Operation, effect func(*history.Operation), then func(history.Operation)) {
 	o.Outcome, o.Return = history.Info, history.Never
 	o = w.note(o)
@@ -216,7 +216,7 @@ func (t *modelTopic) startCollector(s *modelSubscriber) {
 	t.every(1500, 2*topicRun, func(next func()) {
 		o := history.Operation{Kind: history.Collect, Topic: t.name, Subscription: s.name, Queue: s.name}
 		t.call(o, func(o *history.Operation) { o.Messages = slices.Clone(s.queue) }, func(o history.Operation) {
-			if t.random.IntN(5) > 0 { // else the delete is lost
+			if t.random.IntN(5) > 0 { // otherwise the delete is lost
 				s.queue = slices.DeleteFunc(s.queue, func(m history.Delivery) bool { return slices.Contains(o.Messages, m) })
 			}
 			next()

@@ -11,15 +11,14 @@ import (
 	"time"
 )
 
-// attribute is a message attribute as the digest sees it.
+// attribute holds the parts of a message attribute that go into the MD5 digest.
 type attribute struct {
 	name, dataType, value string
 	binary                bool
 }
 
-// attributesDigest is MD5OfMessageAttributes, written anew from the developer
-// guide ("Calculating the MD5 message digest for message attributes"). The
-// attributes come sorted by name.
+// attributesDigest computes MD5OfMessageAttributes independently of the server, following the developer guide
+// ("Calculating the MD5 message digest for message attributes"). The attributes must be sorted by name.
 func attributesDigest(attributes []attribute) string {
 	var encoded []byte
 	add := func(text string) {
@@ -40,8 +39,7 @@ func attributesDigest(attributes []attribute) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// TestEdges has the requests at the ends of what is allowed, and those that no
-// SDK sends.
+// TestEdges covers requests at the limits of what is allowed, and requests that no SDK sends.
 func TestEdges(t *testing.T) {
 	play(t, []script{
 		{id: "mebibyte", title: "1 MiB of two-byte characters", play: func(s *scene) {
@@ -91,7 +89,7 @@ func TestEdges(t *testing.T) {
 			if got == 0 {
 				s.Fatal("got no message")
 			}
-			for got < 10 { // a receive may end early, and what it left is there
+			for got < 10 { // a receive may return early, leaving the other messages in the queue
 				more := len(s.receive(q, ten))
 				if more == 0 {
 					s.Fatalf("got %d messages in all, want 10", got)
@@ -261,7 +259,7 @@ func TestEdges(t *testing.T) {
 			q := s.queue()
 			r := s.wire.render("GetQueueUrl", in{"QueueName": queueName(q)})
 			r.host = "broker.test:9324"
-			r.header["X-Forwarded-Proto"], r.header["X-Forwarded-Host"] = "https", "evil.example.com" // nobody trusted
+			r.header["X-Forwarded-Proto"], r.header["X-Forwarded-Host"] = "https", "evil.example.com" // ignored, because no proxy is trusted
 			if got, want := s.do(r).out.text("QueueUrl"), "http://broker.test:9324"+path(q); got != want {
 				s.Errorf("got %s, want %s", got, want)
 			}
@@ -303,7 +301,7 @@ func TestEdges(t *testing.T) {
 			if got := account(theirs.out.text("QueueUrl")); got != "111122223333" {
 				s.Errorf("account: got %s, want 111122223333", got)
 			}
-			// Each sees its own, and the other's does not exist.
+			// Each account sees only its own queue.
 			s.refused("SendMessage", in{"QueueUrl": theirs.out.text("QueueUrl"), "MessageBody": "x"}, queueMissing)
 			r2 := s.wire.render("SendMessage", in{"QueueUrl": q, "MessageBody": "x"})
 			r2.header["Authorization"] = r.header["Authorization"]
@@ -356,7 +354,7 @@ func TestEdges(t *testing.T) {
 	})
 }
 
-// raw sends a request whose answer is of neither protocol.
+// raw sends a request whose response uses neither the JSON nor the Query protocol, and returns the status and body.
 func (s *scene) raw(r request) (int, string) {
 	s.Helper()
 	a, err := jsonWire.do(client, s.endpoint, r)
@@ -366,8 +364,7 @@ func (s *scene) raw(r request) (int, string) {
 	return a.status, string(a.body)
 }
 
-// wrongTypes sends members of types that the model does not have there. The
-// texts are not recorded.
+// wrongTypes sends parameters whose types do not match the API model. There is no AWS recording of the error messages.
 func wrongTypes(s *scene) {
 	q := s.queue()
 	for _, c := range [][2]string{

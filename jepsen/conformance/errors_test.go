@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// perQueue are the actions about one queue, with what else they need.
+// perQueue maps each action on a single queue to its required parameters other than QueueUrl.
 var perQueue = map[string]in{
 	"DeleteQueue":                  {},
 	"GetQueueAttributes":           {"AttributeNames": []string{"All"}},
@@ -26,8 +26,7 @@ var perQueue = map[string]in{
 	"ChangeMessageVisibilityBatch": {"Entries": []in{{"Id": "1", "ReceiptHandle": "garbage", "VisibilityTimeout": 1}}},
 }
 
-// Every action about a queue answers QueueDoesNotExist for one that is not
-// there, before it looks at anything but the types of the members.
+// Every queue action returns QueueDoesNotExist for a missing queue. Only parameter types are checked earlier.
 func TestQueueDoesNotExist(t *testing.T) {
 	var scripts []script
 	for _, action := range sortedKeys(perQueue) {
@@ -44,8 +43,7 @@ func TestQueueDoesNotExist(t *testing.T) {
 	play(t, scripts)
 }
 
-// errorCase is one call that is refused. A QueueUrl is added where the action
-// wants one.
+// errorCase is a call that must be rejected. A QueueUrl is added if the action needs one.
 type errorCase struct {
 	name   string
 	action string
@@ -62,7 +60,7 @@ func manyTags(n int) map[string]string {
 	return tags
 }
 
-// errorCases are the errors of the actions that no case of a name covers.
+// errorCases lists the errors that the numbered conformance cases do not cover.
 var errorCases = []errorCase{
 	{"entries missing in SendMessageBatch", "SendMessageBatch", in{}, fails(missingParameter, "The request must contain the parameter Entries."), jsonWire},
 	{"entries missing in DeleteMessageBatch", "DeleteMessageBatch", in{}, fails(missingParameter, "The request must contain the parameter Entries."), jsonWire},
@@ -198,7 +196,7 @@ func TestErrors(t *testing.T) {
 	play(t, scripts)
 }
 
-// The order of checks: types, queue, required members, batch, values.
+// Requests are validated in this order: parameter types, queue, required parameters, batch, values.
 func TestOrderOfChecks(t *testing.T) {
 	play(t, []script{
 		{id: "queue before batch", play: func(s *scene) {

@@ -41,7 +41,7 @@ func TestRecordingsFIFO(t *testing.T) {
 		}},
 		{id: "test_fifo_queue_send_message_with_zero_delay_defaults_to_queue_delay", play: func(s *scene) {
 			g := s.recorded("test_fifo_queue_send_message_with_zero_delay_defaults_to_queue_delay")
-			q := s.fifo("ContentBasedDeduplication", "true", "DelaySeconds", "12") // of 7 the start of all cases takes some
+			q := s.fifo("ContentBasedDeduplication", "true", "DelaySeconds", "12") // starting all cases at once would use up part of a 7 s delay
 			g.is("send_message_result", s.call("SendMessage", in{"QueueUrl": q, "MessageBody": "message-1", "MessageGroupId": "1", "DelaySeconds": 0}))
 			g.is("receive_message_initial_result", s.call("ReceiveMessage", in{"QueueUrl": q}))
 			g.is("receive_message_after_delay_result", s.call("ReceiveMessage", in{"QueueUrl": q, "WaitTimeSeconds": 20}))
@@ -114,7 +114,7 @@ func TestRecordingsFIFO(t *testing.T) {
 	})
 }
 
-// sameIDInTwoGroups plays the recordings in which an id is sent to two groups.
+// sameIDInTwoGroups replays the recordings that send one deduplication ID to two groups.
 func sameIDInTwoGroups(name, first, second string, attributes ...string) func(*scene) {
 	return func(s *scene) {
 		g := s.recorded(name)
@@ -130,8 +130,8 @@ func sameIDInTwoGroups(name, first, second string, attributes ...string) func(*s
 	}
 }
 
-// recordedPrefixes are the three recordings in which the lease of one message of
-// three is made longer while those of the others end.
+// recordedPrefixes replays the three recordings that extend the visibility timeout of one of three messages and let the
+// other two expire.
 func recordedPrefixes(s *scene) {
 	var queues [3]string
 	var recordings [3]*golden

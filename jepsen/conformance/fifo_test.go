@@ -8,14 +8,13 @@ import (
 	"time"
 )
 
-// fifo makes a FIFO queue.
+// fifo creates a FIFO queue and returns its URL.
 func (s *scene) fifo(attributes ...string) string {
 	s.Helper()
 	return s.create(s.name()+".fifo", append([]string{"FifoQueue", "true"}, attributes...)...)
 }
 
-// sendAll sends bodies, each in the group that is named before its hyphen, with
-// a deduplication id of its own.
+// sendAll sends each body with a unique deduplication ID. The part of the body before the hyphen is the message group.
 func (s *scene) sendAll(q string, bodies ...string) (sent []tree) {
 	s.Helper()
 	for _, body := range bodies {
@@ -30,16 +29,16 @@ func dedup(id string) in { return in{"MessageDeduplicationId": id} }
 
 var inGroup = in{"MessageGroupId": "g"}
 
-// most is a receive of at most n messages, hidden for some seconds.
+// most returns the parameters for receiving at most n messages with the given visibility timeout.
 func most(n, seconds int) in { return in{"MaxNumberOfMessages": n, "VisibilityTimeout": seconds} }
 
-// handleExpired is the refusal of a dead FIFO handle (AWS recording
+// handleExpired returns the error for an expired FIFO receipt handle (AWS recording
 // test_fifo_delete_after_visibility_timeout).
 func handleExpired(handle string) failure {
 	return fails(invalidValue, "Value "+handle+" for parameter ReceiptHandle is invalid. Reason: The receipt handle has expired.")
 }
 
-// F1–F13, F21: order and lock by group.
+// F1–F13, F21: ordering and locking of message groups.
 func TestFIFO(t *testing.T) {
 	play(t, []script{
 		{id: "F1", title: "one message of a group at a time", play: func(s *scene) {
@@ -111,11 +110,11 @@ func TestFIFO(t *testing.T) {
 			s.refused("ChangeMessageVisibility", in{"QueueUrl": q, "ReceiptHandle": h, "VisibilityTimeout": 5}, handleExpired(h))
 			m := s.one(q, most(1, 60))
 			s.bodies([]tree{m}, "g-1")
-			s.refused("DeleteMessage", in{"QueueUrl": q, "ReceiptHandle": h}, handleExpired(h)) // nor does another lease revive it
+			s.refused("DeleteMessage", in{"QueueUrl": q, "ReceiptHandle": h}, handleExpired(h)) // a later receive does not revive the old handle
 			s.refused("ChangeMessageVisibility", in{"QueueUrl": q, "ReceiptHandle": h, "VisibilityTimeout": 5}, handleExpired(h))
 			out := s.ok("DeleteMessageBatch", in{"QueueUrl": q, "Entries": []in{{"Id": "a", "ReceiptHandle": h}, {"Id": "b", "ReceiptHandle": handle(m)}}})
 			s.entryFailed(out, 0, "a", "ReceiptHandleIsInvalid", "The receipt handle has expired")
-			s.delete(q, handle(m)) // again
+			s.delete(q, handle(m)) // deleting twice succeeds
 			s.bodies(s.receive(q), "g-2")
 		}},
 		{id: "F12", title: "a longer lease keeps the handle alive", play: func(s *scene) {
@@ -155,8 +154,7 @@ func TestFIFO(t *testing.T) {
 	})
 }
 
-// visiblePrefix is the AWS recording
-// test_fifo_group_visibility_extends_with_change_message_visibility.
+// visiblePrefix follows the AWS recording test_fifo_group_visibility_extends_with_change_message_visibility.
 func visiblePrefix(s *scene) {
 	wanted := [][]string{nil, {"g-foo"}, {"g-foo", "g-bar"}}
 	var queues [3]string
@@ -173,8 +171,7 @@ func visiblePrefix(s *scene) {
 	}
 }
 
-// deduplicated is a queue with the messages of F8 and F9, one of which was sent
-// twice.
+// deduplicated returns a queue that holds the messages of cases F8 and F9, one of which was sent twice.
 func (s *scene) deduplicated() string {
 	q := s.fifo("ContentBasedDeduplication", "true")
 	for _, body := range []string{"g1-m1", "g2-m1", "g1-m2", "g2-m2", "g1-m2", "g1-m3", "g1-m4", "g3-m1"} {
@@ -183,7 +180,7 @@ func (s *scene) deduplicated() string {
 	return q
 }
 
-// groupWakesPoll is the AWS recording test_fifo_message_group_visibility.
+// groupWakesPoll follows the AWS recording test_fifo_message_group_visibility.
 func groupWakesPoll(s *scene) {
 	q := s.fifo()
 	found := make(chan tree, 3)
@@ -213,7 +210,7 @@ func groupWakesPoll(s *scene) {
 		s.delete(q, handle(first))
 		s.bodies([]tree{<-found}, "g-2")
 	}, 0, early)
-	s.sendAll(q, "h-1") // for the third poll
+	s.sendAll(q, "h-1") // wakes the third long poll
 	s.bodies([]tree{<-found}, "h-1")
 	polls.Wait()
 }
@@ -293,7 +290,7 @@ func TestDeduplication(t *testing.T) {
 		{id: "T7", title: "digests of a duplicate are those of what was sent", play: func(s *scene) {
 			q := s.fifo()
 			s.send(q, "x", inGroup, dedup("id"))
-			again := s.send(q, "another body", inGroup, dedup("id"), messageAttributes(in{"MyAttribute": text("foobar")})) // checks the MD5
+			again := s.send(q, "another body", inGroup, dedup("id"), messageAttributes(in{"MyAttribute": text("foobar")})) // send verifies the MD5 of the body
 			if got, want := again.text("MD5OfMessageAttributes"), "adb59cd4678ea5a855436b949cd07ab6"; got != want {
 				s.Errorf("MD5OfMessageAttributes: got %s, want %s", got, want)
 			}
@@ -319,8 +316,7 @@ func TestDeduplication(t *testing.T) {
 	})
 }
 
-// isDuplicate checks that a send was answered with the identity of an earlier
-// one.
+// isDuplicate checks that a send returned the message ID and sequence number of the original send.
 func (s *scene) isDuplicate(got, original tree) {
 	s.Helper()
 	for _, name := range []string{"MessageId", "SequenceNumber"} {
@@ -361,7 +357,7 @@ func sequenceNumbers(s *scene) {
 	}
 }
 
-// F23: repeated receives.
+// F23: receives retried with the same ReceiveRequestAttemptId.
 func TestReceiveAttempts(t *testing.T) {
 	attempt := in{"ReceiveRequestAttemptId": "a"}
 	play(t, []script{
@@ -385,7 +381,7 @@ func TestReceiveAttempts(t *testing.T) {
 			s.none(q, most(2, 30), attempt)
 		}},
 		{id: "F23b", title: "the leases begin anew", play: func(s *scene) {
-			q := s.fifo("VisibilityTimeout", "20") // which a machine that stands still for seconds does not use up
+			q := s.fifo("VisibilityTimeout", "20") // long enough to outlast a machine stall of several seconds
 			s.sendAll(q, "g-1")
 			h := handle(s.one(q, attempt))
 			time.Sleep(11 * time.Second)
@@ -515,7 +511,7 @@ func TestDeadLettersFIFO(t *testing.T) {
 			}
 			s.send(q, "foobar2", inGroup)
 			s.bodies(s.receive(q), "foobar2")
-			// No deduplication id is involved in a move.
+			// Moving a message does not register a deduplication ID in the dead-letter queue.
 			s.send(dlq, "foobar", inGroup)
 			s.counts(dlq, "1", "1", "0")
 		}},

@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// recordings are the answers of AWS: test name, step, answer as boto3 shows it.
+// recordings returns the recorded AWS responses, as boto3 presents them, keyed by test name and then by step.
 var recordings = sync.OnceValues(func() (map[string]recording, error) {
 	text, err := os.ReadFile("testdata/recordings/test_sqs.json")
 	if err != nil {
@@ -29,8 +29,8 @@ type recording struct {
 	Content map[string]any `json:"recorded-content"`
 }
 
-// golden compares answers with the steps of one recorded test. Equal marks
-// must stand for equal values, different marks for different ones.
+// golden compares responses with the steps of one recorded test. Equal placeholders in the recording must match equal
+// values, and different placeholders must match different values.
 type golden struct {
 	*scene
 	name     string
@@ -39,15 +39,15 @@ type golden struct {
 	comparison
 }
 
-// comparison finds where values differ from recorded ones. The values of marks
-// hold over all that it compares.
+// comparison collects the differences between actual and recorded values. A placeholder keeps its value across all the
+// steps compared.
 type comparison struct {
-	values      map[string]string // by mark
+	values      map[string]string // value bound to each placeholder
 	differences []string
 }
 
-// recorded is the recording of a test in the scene's protocol. The values of
-// rename are replaced in it: old, new, old, new.
+// recorded returns the recording of a test for the scene's protocol. rename lists pairs of old and new strings to
+// replace in the recording.
 func (s *scene) recorded(name string, rename ...string) *golden {
 	s.Helper()
 	all, err := recordings()
@@ -72,7 +72,7 @@ func (s *scene) recorded(name string, rename ...string) *golden {
 	return nil
 }
 
-// renamed copies a value with texts replaced in it.
+// renamed returns a deep copy of value with r applied to its strings.
 func renamed(value any, r *strings.Replacer) any {
 	switch value := value.(type) {
 	case string:
@@ -93,7 +93,7 @@ func renamed(value any, r *strings.Replacer) any {
 	return value
 }
 
-// finish checks that the test compared all that was recorded.
+// finish checks that the test compared every recorded step.
 func (g *golden) finish() {
 	if g.Failed() {
 		return
@@ -105,8 +105,8 @@ func (g *golden) finish() {
 	}
 }
 
-// is compares an answer with a step. A whole answer carries its status; some
-// steps recorded only a message or a list.
+// is compares a response with a recorded step. A full response includes its HTTP status; some steps recorded only a
+// message or a list.
 func (g *golden) is(step string, a response) {
 	g.Helper()
 	got := map[string]any{"ResponseMetadata": map[string]any{"HTTPStatusCode": float64(a.status)}}
@@ -125,7 +125,7 @@ func (g *golden) is(step string, a response) {
 	g.same(step, got)
 }
 
-// same compares a value with a step.
+// same compares a value with a recorded step.
 func (g *golden) same(step string, got any) {
 	g.Helper()
 	want, ok := g.steps[step]
@@ -135,7 +135,7 @@ func (g *golden) same(step string, got any) {
 	g.compared[step] = true
 	if expected, ok := want.(map[string]any); ok {
 		if e, ok := expected["Error"].(map[string]any); ok {
-			// boto3 repeats the message of modeled errors at the top.
+			// boto3 repeats the message of a modeled error at the top level.
 			if text, ok := expected["message"]; ok && text != e["Message"] {
 				g.Errorf("%s: the recording contradicts itself: %v", g.name, expected)
 			}
@@ -143,7 +143,7 @@ func (g *golden) same(step string, got any) {
 			if g.wire == queryWire { // some tests of the Query protocol were recorded with a JSON client
 				delete(e, "QueryErrorCode")
 			}
-			if _, ok := e["Detail"]; !ok { // older recordings left it out
+			if _, ok := e["Detail"]; !ok { // older recordings omit Detail
 				if given, ok := got.(map[string]any)["Error"].(map[string]any); ok {
 					delete(given, "Detail")
 				}
@@ -191,8 +191,7 @@ func (c *comparison) match(place string, want, got any) {
 	}
 }
 
-// document returns got, or what it says if it is a text of JSON that was recorded
-// taken apart.
+// document parses got if it is a JSON string and the recording holds the parsed form. Otherwise it returns got.
 func document(want, got any) any {
 	text, isText := got.(string)
 	_, isObject := want.(map[string]any)
@@ -220,7 +219,7 @@ func (c *comparison) matchText(place, want string, got any) {
 		if isText && !timestamp.MatchString(text) {
 			c.differ(place, text, "a timestamp")
 		}
-		return // a whole attribute called timestamp was replaced as well
+		return // the recorder also replaced the whole value of any attribute named timestamp
 	case want == "date":
 		if !date.MatchString(text) {
 			c.differ(place, text, "a date")
@@ -250,11 +249,11 @@ func (c *comparison) matchText(place, want string, got any) {
 	}
 }
 
-// unbound are marks that stand for another value each time.
+// unbound lists the placeholders that may match a different value at each occurrence.
 var unbound = map[string]bool{"<signature>": true, "<md5-hash>": true, "<topic>": true}
 
-// countedApart are kinds of which each owner has values of its own, which may be
-// those of another: the sequence numbers of a topic and of its queue.
+// countedApart lists the placeholder kinds for which different placeholders may have the same value. A topic and its
+// queue count sequence numbers independently, so the numbers can coincide.
 var countedApart = map[string]bool{"<sequence-number": true}
 
 func (c *comparison) bind(place, mark, value string) {
@@ -281,14 +280,14 @@ func (c *comparison) bind(place, mark, value string) {
 	c.values[mark] = value
 }
 
-// matches says whether got is what was recorded.
+// matches reports whether got matches the recorded value.
 func matches(want, got any) bool {
 	var c comparison
 	c.match("", want, got)
 	return len(c.differences) == 0
 }
 
-// The comparison itself: marks, types and members that are not there.
+// TestGoldenNotices checks that the comparison detects mismatched placeholders, wrong types and missing members.
 func TestGoldenNotices(t *testing.T) {
 	for name, c := range map[string]struct {
 		want, got string

@@ -12,7 +12,7 @@ func servicePolicy(service, action, resource string) string {
 	return fmt.Sprintf(`{"Statement":[{"Effect":"Allow","Principal":{"Service":%q},"Action":%q,"Resource":%q}]}`, service, action, resource)
 }
 
-// widened is a JSON object with more white space than any policy may have bytes.
+// widened pads a JSON object with enough white space to exceed every policy size limit.
 func widened(object string) string { return "{" + strings.Repeat(" ", 40_000) + object[1:] }
 
 func (s *scene) isBase64(token string) {
@@ -22,7 +22,7 @@ func (s *scene) isBase64(token string) {
 	}
 }
 
-// TestHabits plays requests to SQS as people and their libraries write them.
+// TestHabits sends SQS requests in the forms that real users and client libraries produce.
 func TestHabits(t *testing.T) {
 	play(t, []script{
 		{id: "scope", title: "known ids outlast a change of DeduplicationScope", play: func(s *scene) {

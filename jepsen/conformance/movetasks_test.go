@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// deadLetters makes a queue and its dead-letter queue, and has messages of these
-// bodies moved from the one to the other.
+// deadLetters creates a queue and its dead-letter queue, and dead-letters one message for each body.
 func (s *scene) deadLetters(bodies ...string) (q, dlq string) {
 	s.Helper()
 	dlq = s.queue()
@@ -18,7 +17,7 @@ func (s *scene) deadLetters(bodies ...string) (q, dlq string) {
 	return q, dlq
 }
 
-// dieIn has messages moved to the dead-letter queue of q.
+// dieIn sends the bodies to q and receives them until they move to q's dead-letter queue.
 func (s *scene) dieIn(q string, bodies ...string) {
 	s.Helper()
 	for _, body := range bodies {
@@ -30,18 +29,16 @@ func (s *scene) dieIn(q string, bodies ...string) {
 	s.counts(q, "0", "0", "0")
 }
 
-// startTask starts a move task; more may have a destination and a rate.
+// startTask starts a move task. more holds optional parameters, such as the destination and the rate.
 func (s *scene) startTask(source string, more in) (taskHandle string) {
 	s.Helper()
 	return s.ok("StartMessageMoveTask", in{"SourceArn": s.arn(source)}.with(more)).text("TaskHandle")
 }
 
-// slowMessages are so many that a task which moves one a second still runs when a
-// machine has been busy, or has stood still, for seconds.
+// slowMessages is large enough that a task moving one message per second outlasts a machine stall of several seconds.
 const slowMessages = 40
 
-// startSlowTask fills a dead-letter queue and starts a task that moves one message a
-// second.
+// startSlowTask fills a dead-letter queue and starts a task that moves one message per second.
 func (s *scene) startSlowTask(dlq, to string) (taskHandle string) {
 	s.Helper()
 	for sent := 0; sent < slowMessages; sent += 10 {
@@ -60,7 +57,7 @@ func (s *scene) tasks(source string) []tree {
 	return s.ok("ListMessageMoveTasks", in{"SourceArn": s.arn(source), "MaxResults": 10}).list("Results")
 }
 
-// taskEnds waits until the latest task of a source has a status, and returns it.
+// taskEnds waits until the latest move task of source has the given status, and returns the task.
 func (s *scene) taskEnds(source, status string) tree {
 	s.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
@@ -77,7 +74,7 @@ func (s *scene) taskEnds(source, status string) tree {
 	}
 }
 
-// hasTask checks members of a task: name, value …; "-" means absent.
+// hasTask checks a task's fields against name and value pairs. The value "-" means that the field must be absent.
 func (s *scene) hasTask(task tree, want ...string) {
 	s.Helper()
 	for i := 0; i < len(want); i += 2 {
@@ -203,7 +200,7 @@ func TestMoveTasks(t *testing.T) {
 			if got, want := m.text("MD5OfMessageAttributes"), "adb59cd4678ea5a855436b949cd07ab6"; got != want {
 				s.Errorf("MD5OfMessageAttributes: got %s, want %s", got, want)
 			}
-			s.none(q) // it was received once, so it is a dead letter again
+			s.none(q) // this second receive exceeds maxReceiveCount and dead-letters the message again
 			if again := s.one(dlq, allSystem); again.text("MessageId") != m.text("MessageId") || again.text("Attributes", "DeadLetterQueueSourceArn") != s.arn(q) {
 				s.Errorf("got %v, want the message again", again)
 			}
@@ -264,7 +261,7 @@ func TestMoveTasks(t *testing.T) {
 	})
 }
 
-// otherHandle is the handle of a task with one member changed.
+// otherHandle returns a copy of a task handle with one field changed.
 func otherHandle(s *scene, handle, name, value string) string {
 	s.Helper()
 	text, err := base64.StdEncoding.DecodeString(handle)

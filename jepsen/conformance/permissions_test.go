@@ -7,20 +7,19 @@ import (
 	"testing"
 )
 
-// permit adds a permission to receive.
+// permit grants ReceiveMessage to the accounts with AddPermission.
 func (s *scene) permit(url, label string, accounts ...string) {
 	s.Helper()
 	s.ok("AddPermission", in{"QueueUrl": url, "Label": label, "AWSAccountIds": accounts, "Actions": []string{"ReceiveMessage"}})
 }
 
-// permitted is the statement of a permission to receive; principal is JSON.
+// permitted returns the policy statement that permit is expected to add. principal is JSON.
 func (s *scene) permitted(url, label, principal string) string {
 	s.Helper()
 	return fmt.Sprintf(`{"Sid":%q,"Effect":"Allow","Principal":{"AWS":%s},"Action":"SQS:ReceiveMessage","Resource":%q}`, label, principal, s.arn(url))
 }
 
-// hasPolicy checks the policy of a queue, which must be the default one with these
-// statements; without any there must be none.
+// hasPolicy checks that the queue has the default policy with these statements, or no policy if none are given.
 func (s *scene) hasPolicy(url string, statements ...string) {
 	s.Helper()
 	if len(statements) == 0 {
@@ -174,7 +173,7 @@ func TestPermissions(t *testing.T) {
 	})
 }
 
-// The recorded test of permissions, call by call.
+// TestRecordingsPermissions replays the AWS recording of the permission lifecycle, call by call.
 func TestRecordingsPermissions(t *testing.T) {
 	play(t, []script{{id: "test_sqs_permission_lifecycle", play: func(s *scene) {
 		g := s.recorded("test_sqs_permission_lifecycle")
@@ -206,7 +205,7 @@ func TestRecordingsPermissions(t *testing.T) {
 	}}})
 }
 
-// parsedPolicy is an answer with its Policy as the recording has it: parsed.
+// parsedPolicy returns the response with its Policy attribute parsed as JSON, which is how the recording stores it.
 func parsedPolicy(s *scene, a response) response {
 	attributes, ok := a.out.at("Attributes").(map[string]any)
 	if !ok {

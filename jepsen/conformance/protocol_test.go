@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// get is a Query call by GET, at a path, signed or not. The values are pairs.
+// get returns a Query protocol GET request for path. values lists name and value pairs.
 func get(path string, values ...string) request {
 	form := url.Values{}
 	for i := 0; i < len(values); i += 2 {
@@ -19,14 +19,14 @@ func get(path string, values ...string) request {
 	return request{method: http.MethodGet, path: path}
 }
 
-// target is a JSON request with a body as it stands.
+// target returns a JSON protocol request with the given raw body.
 func target(action, body string) request {
 	r := jsonWire.render(action, nil)
 	r.body = []byte(body)
 	return r
 }
 
-// P1–P21: how requests are told apart, and the shape of answers.
+// P1–P21: protocol detection and response formats.
 func TestProtocol(t *testing.T) {
 	play(t, []script{
 		{id: "P1", title: "an empty receive is an empty object", only: jsonWire, play: func(s *scene) {
@@ -126,7 +126,7 @@ func TestProtocol(t *testing.T) {
 			if names := a.out.names("Attributes"); len(names) != 1 || !strings.HasPrefix(a.out.text("Attributes", "QueueArn"), "arn:aws:sqs:") {
 				s.Errorf("got %v, want QueueArn alone", a.out)
 			}
-			// An index left out is the first.
+			// A list parameter without an index counts as the first element.
 			a = s.do(get(path(q), "Action", "GetQueueAttributes", "AttributeName", "QueueArn"))
 			if names := a.out.names("Attributes"); len(names) != 1 {
 				s.Errorf("AttributeName without an index: got %v, want QueueArn", a.out)
@@ -141,7 +141,7 @@ func TestProtocol(t *testing.T) {
 			r := s.wire.render("SendMessage", in{"QueueUrl": q, "MessageBody": "x"})
 			r.path = path(q)
 			s.succeeded("SendMessage", s.do(r))
-			r.path = path(other) // the member decides
+			r.path = path(other) // the QueueUrl parameter takes precedence over the path
 			s.succeeded("SendMessage", s.do(r))
 			s.counts(q, "2", "0", "0")
 		}},
@@ -200,5 +200,5 @@ func deletedQueue(s *scene) {
 	s.refused("GetQueueUrl", in{"QueueName": queueName(q)}, queueMissing)
 }
 
-// account is the second last segment of a queue URL.
+// account returns the account ID in a queue URL, which is its second-to-last segment.
 func account(url string) string { return strings.Split(path(url), "/")[1] }

@@ -64,7 +64,7 @@ func TestQueues(t *testing.T) {
 			s.set(q, "DelaySeconds", "2")
 			s.create(name, "ReceiveMessageWaitTimeSeconds", "1", "DelaySeconds", "2")
 			s.refused("CreateQueue", createMembers(name, "ReceiveMessageWaitTimeSeconds", "1", "DelaySeconds", "1"), exists("DelaySeconds"))
-			s.create(name, "VisibilityTimeout", "30") // a default, given
+			s.create(name, "VisibilityTimeout", "30") // an explicit default value matches the existing queue
 			s.refused("CreateQueue", createMembers(name, "VisibilityTimeout", "43201"), fails("InvalidAttributeValue"))
 		}},
 		{id: "Q7", title: "creating a queue again after sends", play: func(s *scene) {
@@ -163,7 +163,7 @@ func TestQueues(t *testing.T) {
 			name := s.name()
 			s.create(name + strings.Repeat("x", 80-len(name)))
 			s.refused("CreateQueue", createMembers(name+strings.Repeat("x", 81-len(name))), badName)
-			// The suffix counts.
+			// The .fifo suffix counts towards the length limit.
 			s.create(name+strings.Repeat("x", 75-len(name))+".fifo", "FifoQueue", "true")
 			s.refused("CreateQueue", createMembers(name+strings.Repeat("x", 76-len(name))+".fifo", "FifoQueue", "true"), badFIFOName)
 		}},
@@ -264,7 +264,7 @@ func TestQueues(t *testing.T) {
 			q := s.ok("CreateQueue", in{"QueueName": name, "tags": pairs("k", "1")}).text("QueueUrl")
 			s.ok("UntagQueue", in{"QueueUrl": q, "TagKeys": []string{"nope"}})
 			s.ok("TagQueue", in{"QueueUrl": q, "Tags": pairs("k", "2", "K", "3")})
-			s.ok("CreateQueue", in{"QueueName": name, "tags": pairs("k", "other")}) // tags are not compared, nor changed
+			s.ok("CreateQueue", in{"QueueName": name, "tags": pairs("k", "other")}) // CreateQueue neither compares nor changes existing tags
 			if got, want := fmt.Sprint(s.ok("ListQueueTags", in{"QueueUrl": q})["Tags"]), "map[K:3 k:2]"; got != want {
 				s.Errorf("got %s, want %s", got, want)
 			}
@@ -308,8 +308,8 @@ func atoi(s *scene, text string) int64 {
 	return n
 }
 
-// purge plays the case twice: with long times for the counts, with short ones
-// to see that nothing comes back.
+// purge runs the case twice: with long timeouts to check the counts, and with short timeouts to check that no message
+// reappears.
 func purge(s *scene) {
 	for _, seconds := range []int{300, 1} {
 		q := s.queue()
@@ -353,7 +353,7 @@ func attributeRanges(s *scene) {
 	for _, bad := range [][2]string{{"KmsDataKeyReusePeriodSeconds", "59"}, {"KmsDataKeyReusePeriodSeconds", "86401"}, {"SqsManagedSseEnabled", "yes"}, {"SqsManagedSseEnabled", ""}} {
 		s.refused("SetQueueAttributes", in{"QueueUrl": q, "Attributes": pairs(bad[0], bad[1])}, fails("InvalidAttributeValue"))
 	}
-	// One bad attribute, and nothing changes.
+	// If one attribute is invalid, none is changed.
 	s.refused("SetQueueAttributes", in{"QueueUrl": q, "Attributes": pairs("DelaySeconds", "7", "VisibilityTimeout", "43201")}, fails("InvalidAttributeValue"))
 	s.hasAttributes(q, "DelaySeconds", "900")
 }
@@ -378,7 +378,7 @@ func redrivePolicies(s *scene) {
 		{redrive(arn, `1.5`), ""},
 		{redrive("garbage", `1`), "Dead-letter target ARN should be fully qualified ARN."},
 		{redrive(elsewhere(2, "sns"), `1`), "Only SQS queues are valid resources for deadLetterTargetArn."},
-		{redrive(elsewhere(3, "us-west-2"), `1`), "Dead-letter target owner should be same as the source." + // unsigned, so Holdfast adds the cause
+		{redrive(elsewhere(3, "us-west-2"), `1`), "Dead-letter target owner should be same as the source." + // the request is unsigned, so Holdfast appends the cause
 			" (The request uses region us-west-2, but this cluster's region is eu-west-1. " +
 			"Use eu-west-1 in the client and in ARNs, or create the cluster with --region us-west-2.)"},
 		{redrive(elsewhere(4, "999999999999"), `1`), "Dead-letter target owner should be same as the source."},
@@ -450,7 +450,7 @@ func listPages(s *scene) {
 	if exact, token := list(in{"MaxResults": 10}); len(exact) != 10 || token != "" {
 		s.Errorf("a page that just fits: got %d queues and token %q, want ten and no token", len(exact), token)
 	}
-	// Page by page, while queues come and go, each that stays is seen once.
+	// While queues are created and deleted between pages, each queue that exists throughout is listed exactly once.
 	var seen []string
 	for token, more := "", true; more; more = token != "" {
 		page := in{"MaxResults": 3}
@@ -469,7 +469,7 @@ func listPages(s *scene) {
 			s.Errorf("%s was listed %d times, want once", url, n)
 		}
 	}
-	for _, size := range []in{{}, {"MaxResults": 1000}} { // who goes round a loop begins with an empty token
+	for _, size := range []in{{}, {"MaxResults": 1000}} { // pagination loops often start with an empty token
 		if urls, _ := list(size.with(in{"NextToken": ""})); !slices.Contains(urls, all[0]) {
 			s.Errorf("with an empty token: got %v, want the first page", urls)
 		}

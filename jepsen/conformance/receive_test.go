@@ -15,7 +15,7 @@ var (
 	peek      = in{"VisibilityTimeout": 0}
 	allSystem = in{"AttributeNames": []string{"All"}}
 	allUser   = in{"MessageAttributeNames": []string{"All"}}
-	// early is before the end of waitLong, and late enough for a busy machine.
+	// early is shorter than the waitLong poll, but long enough for a busy machine.
 	early    = 17 * time.Second
 	thirteen = regexp.MustCompile(`^[0-9]{13}$`)
 )
@@ -29,7 +29,7 @@ func unbase64(s *scene, text string) string {
 	return string(value)
 }
 
-// R1–R29: receiving, hiding and deleting.
+// R1–R29: receives, visibility timeouts and deletes.
 func TestReceiving(t *testing.T) {
 	play(t, []script{
 		{id: "R1", title: "how many messages", play: func(s *scene) {
@@ -104,7 +104,7 @@ func TestReceiving(t *testing.T) {
 			q := s.queue()
 			s.send(q, "x")
 			h := handle(s.one(q, in{"VisibilityTimeout": 1}))
-			s.awaitCounts(q, "1", "0", "0") // the time is over, and nobody has received it since
+			s.awaitCounts(q, "1", "0", "0") // the visibility timeout expires, with no new receive
 			s.delete(q, h)
 			s.none(q)
 			s.counts(q, "0", "0", "0")
@@ -184,9 +184,9 @@ func TestReceiving(t *testing.T) {
 			h := handle(s.one(q))
 			s.none(q, waitLong)
 			s.none(q, waitLong)
-			s.none(q, waitLong) // past the minute
+			s.none(q, waitLong) // waits past the one-minute retention period
 			s.counts(q, "0", "0", "0")
-			s.none(q, in{"WaitTimeSeconds": 8}) // past the visibility timeout
+			s.none(q, in{"WaitTimeSeconds": 8}) // waits past the visibility timeout
 			s.delete(q, h)
 			s.refused("ChangeMessageVisibility", in{"QueueUrl": q, "ReceiptHandle": h, "VisibilityTimeout": 1}, fails(invalidValue))
 		}},
@@ -342,7 +342,7 @@ func TestDeadLetters(t *testing.T) {
 					s.Errorf("%s: got %q, want %q", name, got, want)
 				}
 			}
-			// The source's handle is of no use any more.
+			// The receipt handle from the source queue no longer affects the message.
 			s.delete(q, handle(first))
 			s.refused("ChangeMessageVisibility", in{"QueueUrl": q, "ReceiptHandle": handle(first), "VisibilityTimeout": 1}, fails(invalidValue))
 			s.counts(dlq, "0", "1", "0")

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestRecordings plays tests that were recorded on AWS again, call by call,
-// and compares code, text and shape of each answer.
+// TestRecordings replays tests that were recorded on AWS, call by call, and compares the error code, text and structure
+// of each response.
 func TestRecordings(t *testing.T) {
 	play(t, []script{
 		{id: "test_send_receive_max_number_of_messages", play: func(s *scene) {

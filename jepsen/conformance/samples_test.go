@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The renderer against requests as SDKs send them.
+// TestRender compares the test client's requests with those that SDKs send.
 func TestRender(t *testing.T) {
 	form := renderForm("SendMessageBatch", in{"QueueUrl": "u", "Entries": []in{{
 		"Id": "a", "MessageBody": "x", "DelaySeconds": 1,
@@ -38,8 +38,7 @@ func TestRender(t *testing.T) {
 	}
 }
 
-// The reader against answers as AWS gives them, in both protocols: the trees
-// are equal.
+// TestParse checks that sample AWS responses parse to the same tree in both protocols.
 func TestParse(t *testing.T) {
 	const open = `<?xml version="1.0"?><%sResponse xmlns="http://queue.amazonaws.com/doc/2012-11-05/">%s<ResponseMetadata><RequestId>r</RequestId></ResponseMetadata></%[1]sResponse>`
 	for _, c := range []struct{ name, action, json, xml string }{
@@ -73,7 +72,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// The errors of both protocols give the same answer.
+// An error parses to the same response in both protocols.
 func TestParseErrors(t *testing.T) {
 	header := http.Header{}
 	header.Set("x-amzn-query-error", "ReceiptHandleIsInvalid;Sender")

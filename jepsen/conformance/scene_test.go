@@ -14,14 +14,14 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// scene is one case being played in one protocol.
+// scene is one run of an SQS test case in one protocol.
 type scene struct {
 	*testing.T
 	wire     wire
 	endpoint string
 }
 
-// script is one case. Its id is one of README.md (P5, Q1 …) or a name.
+// script is one SQS test case. Its id is a case ID from README.md (such as P5 or Q1) or a name.
 type script struct {
 	id      string
 	title   string
@@ -31,7 +31,7 @@ type script struct {
 	play    func(s *scene)
 }
 
-// play runs each script in its protocols, all at the same time.
+// play runs all scripts in parallel, each in every protocol that it applies to.
 func play(t *testing.T, scripts []script) {
 	t.Parallel()
 	for _, c := range scripts {
@@ -64,7 +64,7 @@ var client = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-// do sends a request as it stands.
+// do sends a raw request.
 func (s *scene) do(r request) response {
 	s.Helper()
 	return s.ask(s.wire, r)
@@ -82,13 +82,13 @@ func (s *scene) ask(w wire, r request) response {
 	return a
 }
 
-// call plays an action.
+// call calls an SQS action and returns the response.
 func (s *scene) call(action string, members in) response {
 	s.Helper()
 	return s.do(s.wire.render(action, members))
 }
 
-// ok plays an action that must succeed, and returns its output.
+// ok calls an action that must succeed, and returns its output.
 func (s *scene) ok(action string, members in) tree {
 	s.Helper()
 	a := s.call(action, members)
@@ -96,7 +96,7 @@ func (s *scene) ok(action string, members in) tree {
 	return a.out
 }
 
-// succeeded checks that an answer of SQS or SNS is what an SDK takes for success.
+// succeeded checks that an SDK would treat an SQS or SNS response as a success.
 func (s *scene) succeeded(action string, a response) {
 	s.Helper()
 	if a.status != http.StatusOK {
@@ -121,7 +121,7 @@ func (s *scene) hasContentType(a response) {
 	}
 }
 
-// hasRequestID checks that XML has the id that the header has.
+// hasRequestID checks that the request ID in an XML body matches the response header.
 func (s *scene) hasRequestID(action string, a response) {
 	s.Helper()
 	if id := a.header.Get("x-amzn-RequestId"); a.wire != jsonWire && a.requestID != id {
@@ -131,9 +131,9 @@ func (s *scene) hasRequestID(action string, a response) {
 
 // failure is the error that a case expects.
 type failure struct {
-	code string // the Query code
-	text string // exact; "" when AWS's wording is not recorded
-	form string // of Query, where it words it otherwise
+	code string // error code in the Query protocol
+	text string // exact message; "" if AWS's wording is not recorded
+	form string // message in the Query protocol, which may differ from text
 
 	reason bool // a reason may follow the text
 }
@@ -144,7 +144,7 @@ func (f failure) withReason() failure {
 	return f
 }
 
-// fails names an error by its code and, if it is known, its text: one for both
+// fails returns an expected error with the given code. texts is empty if the message is unknown, one message for both
 // protocols, or one for JSON and one for Query.
 func fails(code string, texts ...string) failure {
 	f := failure{code: code}
@@ -154,7 +154,7 @@ func fails(code string, texts ...string) failure {
 	return f
 }
 
-// refused plays an action that must fail in exactly this way.
+// refused calls an action that must fail with exactly the error want.
 func (s *scene) refused(action string, members in, want failure) response {
 	s.Helper()
 	a := s.call(action, members)
@@ -162,7 +162,7 @@ func (s *scene) refused(action string, members in, want failure) response {
 	return a
 }
 
-// failed checks all that an SDK reads from an error.
+// failed checks every part of an error response that an SDK reads.
 func (s *scene) failed(action string, a response, want failure) {
 	s.Helper()
 	known, ok := faults[want.code]
@@ -200,8 +200,8 @@ const (
 	generic = "com.amazon.coral.service#"
 )
 
-// faults are the errors by their Query code (SQS API reference, "Common errors",
-// with the statuses that AWS was recorded with).
+// faults maps Query error codes to their JSON type and HTTP status (SQS API reference, "Common errors"; the statuses
+// are those recorded from AWS).
 var faults = map[string]struct {
 	kind   string
 	status int
@@ -244,10 +244,10 @@ var queueMissing = fails(noSuchQueue,
 
 func (f failure) String() string { return f.code }
 
-// name is a queue name that no other case uses.
+// name returns a unique queue name.
 func (s *scene) name() string { return "q-" + strings.ToLower(rand.Text()[:16]) }
 
-// queue makes a queue with the given attributes: name, value, name, value.
+// queue creates a queue with attributes given as name and value pairs, and returns its URL.
 func (s *scene) queue(attributes ...string) string {
 	s.Helper()
 	return s.create(s.name(), attributes...)
@@ -276,13 +276,13 @@ func pairs(texts ...string) map[string]string {
 
 func queueName(url string) string { return url[strings.LastIndexByte(url, '/')+1:] }
 
-// path is the path of a queue URL.
+// path returns the path of a queue URL.
 func path(url string) string {
 	i := strings.Index(url, "://")
 	return url[i+3+strings.IndexByte(url[i+3:], '/'):]
 }
 
-// attributes are those of a queue, by GetQueueAttributes.
+// attributes returns the named queue attributes, or all of them if no names are given.
 func (s *scene) attributes(url string, names ...string) map[string]string {
 	s.Helper()
 	if len(names) == 0 {
@@ -291,7 +291,7 @@ func (s *scene) attributes(url string, names ...string) map[string]string {
 	return attributesOf(s.ok("GetQueueAttributes", in{"QueueUrl": url, "AttributeNames": names}))
 }
 
-// attributesOf are those in an output, or of a message.
+// attributesOf returns the Attributes map of a response or a message.
 func attributesOf(t tree) map[string]string {
 	got := map[string]string{}
 	for _, name := range t.names("Attributes") {
@@ -300,13 +300,13 @@ func attributesOf(t tree) map[string]string {
 	return got
 }
 
-// hasAttributes checks some attributes of a queue: name, value …; "-" means absent.
+// hasAttributes checks a queue's attributes against name and value pairs. The value "-" means absent.
 func (s *scene) hasAttributes(url string, want ...string) {
 	s.Helper()
 	s.has(s.attributes(url), want...)
 }
 
-// has checks some attributes: name, value …; "-" means absent.
+// has checks got against name and value pairs. The value "-" means absent.
 func (s *scene) has(got map[string]string, want ...string) {
 	s.Helper()
 	for i := 0; i < len(want); i += 2 {
@@ -325,14 +325,14 @@ func (s *scene) set(url string, attributes ...string) {
 	s.ok("SetQueueAttributes", in{"QueueUrl": url, "Attributes": pairs(attributes...)})
 }
 
-// with is a copy of members with others added.
+// with returns a copy of members with others added.
 func (members in) with(others in) in {
 	both := maps.Clone(members)
 	maps.Copy(both, others)
 	return both
 }
 
-// send sends a body, with further members if given, and returns the output.
+// send sends a message, with optional extra parameters, and returns the output.
 func (s *scene) send(url, body string, more ...in) tree {
 	s.Helper()
 	members := in{"QueueUrl": url, "MessageBody": body}
@@ -416,7 +416,7 @@ func (s *scene) change(url, handle string, seconds int) {
 	s.ok("ChangeMessageVisibility", in{"QueueUrl": url, "ReceiptHandle": handle, "VisibilityTimeout": seconds})
 }
 
-// counts checks the three approximate numbers, which Holdfast keeps exact.
+// counts checks the three ApproximateNumberOfMessages attributes, which are exact in Holdfast.
 func (s *scene) counts(url string, visible, inFlight, delayed string) {
 	s.Helper()
 	s.hasAttributes(url,
@@ -425,8 +425,8 @@ func (s *scene) counts(url string, visible, inFlight, delayed string) {
 		"ApproximateNumberOfMessagesDelayed", delayed)
 }
 
-// took checks how long f runs. The upper bounds of callers are generous: the
-// machine may be busy.
+// took checks that f's run time is within the bounds. Callers pass generous upper bounds, because the machine may be
+// busy.
 func (s *scene) took(f func(), least, most time.Duration) {
 	s.Helper()
 	start := time.Now()
@@ -444,5 +444,5 @@ func number(value string) in { return in{"DataType": "Number", "StringValue": va
 
 func blob(value []byte) in { return in{"DataType": "Binary", "BinaryValue": value} }
 
-// messageAttributes is the MessageAttributes member.
+// messageAttributes wraps attributes in a MessageAttributes parameter.
 func messageAttributes(attributes in) in { return in{"MessageAttributes": attributes} }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// S1–S27: what may be sent, and what a send answers.
+// S1–S27: validation and responses of sends.
 func TestSending(t *testing.T) {
 	play(t, []script{
 		{id: "S1", title: "no body", play: func(s *scene) {
@@ -21,12 +21,12 @@ func TestSending(t *testing.T) {
 			tooLong := tooLongFor(1024)
 			s.send(q, strings.Repeat("a", 1024))
 			s.refused("SendMessage", in{"QueueUrl": q, "MessageBody": strings.Repeat("a", 1025)}, tooLong)
-			attribute := messageAttributes(in{"k": text("x")}) // 1 + 6 + 1 bytes
+			attribute := messageAttributes(in{"k": text("x")}) // name, type and value: 1 + 6 + 1 bytes
 			s.send(q, strings.Repeat("a", 1016), attribute)
 			s.refused("SendMessage", in{"QueueUrl": q, "MessageBody": strings.Repeat("a", 1017)}.with(attribute), tooLong)
-			s.send(q, strings.Repeat("é", 512)) // bytes count, not characters
+			s.send(q, strings.Repeat("é", 512)) // the limit is in bytes, not characters
 			s.refused("SendMessage", in{"QueueUrl": q, "MessageBody": strings.Repeat("é", 512) + "a"}, tooLong)
-			raw := messageAttributes(in{"b": blob(make([]byte, 100))}) // 1 + 6 + 100 bytes, not those of base64
+			raw := messageAttributes(in{"b": blob(make([]byte, 100))}) // 1 + 6 + 100 bytes; the decoded size counts
 			s.send(q, strings.Repeat("a", 1024-107), raw)
 			s.refused("SendMessage", in{"QueueUrl": q, "MessageBody": strings.Repeat("a", 1024-106)}.with(raw), tooLong)
 			s.send(q, strings.Repeat("a", 1024), traceHeader) // system attributes do not count
@@ -258,7 +258,7 @@ var (
 	badEntryID   = fails(invalidID, "A batch entry id can only contain alphanumeric characters, hyphens and underscores. It can be at most 80 letters long.")
 )
 
-// batchEntries have what any batch action needs.
+// batchEntries returns n entries with the parameters that every batch action needs.
 func batchEntries(n int) []in {
 	var entries []in
 	for i := range n {

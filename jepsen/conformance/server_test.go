@@ -19,15 +19,15 @@ import (
 
 var long = flag.Bool("long", testenv.Long(), "also play the cases that take a minute")
 
-// setting is a way of starting the broker. Most cases want the defaults.
+// setting selects the broker configuration for a test case. Most cases use the defaults.
 type setting int
 
 const (
-	defaults  setting = iota // or HOLDFAST_ENDPOINT
-	strict                   // names wait after a delete, few messages may be in flight, a trusted proxy in front
+	defaults  setting = iota // default flags, or the broker at HOLDFAST_ENDPOINT
+	strict                   // delay before a deleted name is reusable, low in-flight limit, trusted proxy
 	public                   // queue URLs have a public host
-	quick                    // deduplication ids are known for three seconds
-	functions                // the function f is at the sink
+	quick                    // the deduplication window is three seconds
+	functions                // the Lambda function f is served by sink
 )
 
 const publicURL = "https://queues.example.com"
@@ -39,8 +39,8 @@ var settingFlags = map[setting][]string{
 	quick:    {"--test-mode", "--test-dedup-window", "3s"},
 }
 
-// brokers starts each setting once, when the first case asks for it. What went
-// wrong then is told to all that ask later.
+// brokers holds one broker per setting, started when the first case needs it. A startup error is also returned to all
+// later cases.
 var brokers = struct {
 	sync.Mutex
 	scratch string
@@ -56,7 +56,7 @@ type started struct {
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if f := flag.Lookup("test.parallel"); f.Value.String() == f.DefValue {
-		// The slow cases wait; they do not work.
+		// The slow cases mostly sleep, so many can run in parallel.
 		_ = f.Value.Set("48")
 	}
 	os.Exit(run(m))
@@ -94,7 +94,7 @@ func stop(b *fault.Node) error {
 	if !b.Running() {
 		return fmt.Errorf("it ended during the tests")
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute) // how soon it is, TestGracefulStop says
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute) // TestGracefulStop checks the real shutdown time
 	defer cancel()
 	code, err := b.Stop(ctx)
 	if err == nil && code != 0 {
@@ -103,7 +103,7 @@ func stop(b *fault.Node) error {
 	return err
 }
 
-// endpoint is the base URL of a broker with the given setting.
+// endpoint returns the base URL of a broker with the given setting.
 func endpoint(t *testing.T, s setting) string {
 	t.Helper()
 	if url := os.Getenv("HOLDFAST_ENDPOINT"); url != "" {
@@ -133,7 +133,7 @@ func startBroker(s setting) (*fault.Node, error) {
 	return fault.Start(context.Background(), fault.Options{
 		Binary:  binary,
 		DataDir: filepath.Join(brokers.scratch, fmt.Sprint("data-", s)),
-		// The first requests of all cases come at once, to what may be a slow machine.
+		// All cases send their first requests at once, and the machine may be slow.
 		Flags: append([]string{"--request-timeout", "1m", "--sns-http-timeout", "1m"}, settingFlags[s]...),
 	})
 }

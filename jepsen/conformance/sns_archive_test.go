@@ -9,7 +9,7 @@ import (
 
 const keepAMonth = `{"MessageRetentionPeriod":"30"}`
 
-// archiving makes a topic with an archive, and a FIFO queue that is not subscribed yet.
+// archiving creates a topic with an archive, and a FIFO queue that is not subscribed yet.
 func (s *stage) archiving() (topic, queueURL, beginning string) {
 	s.Helper()
 	topic = s.fifoTopic("ContentBasedDeduplication", "true", "ArchivePolicy", keepAMonth)
@@ -20,12 +20,12 @@ func replayFrom(point string) string {
 	return fmt.Sprintf(`{"PointType":"Timestamp","StartingPoint":%q}`, point)
 }
 
-// colored are the members of a publish with the attribute "color", all in one group.
+// colored returns Publish parameters with a "color" message attribute and a fixed message group.
 func colored(color string) in {
 	return in{"MessageGroupId": "g", "MessageAttributes": in{"color": in{"DataType": "String", "StringValue": color}}}
 }
 
-// getsInOrder checks the texts in the envelopes of a FIFO queue.
+// getsInOrder checks that a FIFO queue holds exactly these SNS messages, in order.
 func (s *stage) getsInOrder(queueURL string, want ...string) {
 	s.Helper()
 	for _, text := range want {

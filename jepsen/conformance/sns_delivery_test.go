@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// C66–C84, as far as they are about queues: what is delivered.
+// C66–C84: the content of deliveries to SQS queues.
 func TestDelivery(t *testing.T) {
 	perform(t, []act{
 		{id: "C66-C68", title: "an envelope", play: func(s *stage) {
@@ -89,7 +89,7 @@ func TestDelivery(t *testing.T) {
 			const header = "Root=1-5759e988-bd862e3fe1be46a994272793;Sampled=1"
 			for given, want := range map[string]string{
 				header:                    header,
-				"Root=\xff":               "", // what no message can have is not passed on
+				"Root=\xff":               "", // values that are invalid in a message are dropped
 				strings.Repeat("x", 1025): "",
 			} {
 				r := snsRequest("Publish", in{"TopicArn": topic, "Message": "m"})
@@ -203,7 +203,7 @@ func TestDelivery(t *testing.T) {
 	})
 }
 
-// flat are the texts of an envelope.
+// flat returns the string fields of an SNS envelope.
 func flat(e tree) map[string]string {
 	m := map[string]string{}
 	for _, name := range sortedKeys(e) {
@@ -214,7 +214,7 @@ func flat(e tree) map[string]string {
 	return m
 }
 
-// inOrder checks the members of a JSON object, in their order.
+// inOrder checks the names and the order of a JSON object's members.
 func (s *stage) inOrder(document string, want ...string) {
 	s.Helper()
 	d := json.NewDecoder(strings.NewReader(document))

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// twoRetries is a DeliveryPolicy whose three attempts take a second.
+// twoRetries is a DeliveryPolicy whose three attempts take one second in total.
 const twoRetries = `{"healthyRetryPolicy":{"minDelayTarget":1,"maxDelayTarget":1,"numRetries":2,"numNoDelayRetries":1}}`
 
 // C37, C39, C40, C72: confirmations of HTTP subscriptions.
@@ -54,7 +54,7 @@ func TestConfirmations(t *testing.T) {
 	})
 }
 
-// C73–C76, C79, C81: what an HTTP endpoint gets.
+// C73–C76, C79, C81: deliveries to HTTP endpoints.
 func TestHTTPDelivery(t *testing.T) {
 	perform(t, []act{
 		{id: "C73", title: "raw has neither subject nor attributes", play: func(s *stage) {
@@ -87,7 +87,7 @@ func TestHTTPDelivery(t *testing.T) {
 	})
 }
 
-// deadLetterQueue makes a queue, and the RedrivePolicy that names it.
+// deadLetterQueue creates a queue and returns its URL and a RedrivePolicy that targets it.
 func (s *stage) deadLetterQueue() (queueURL, policy string) {
 	s.Helper()
 	queueURL = s.queue()
@@ -157,7 +157,7 @@ func signedFor(version string) func(*stage) {
 	}
 }
 
-// C67, C70, C71: what a function gets.
+// C67, C70, C71: deliveries to Lambda functions.
 func TestFunctionDelivery(t *testing.T) {
 	perform(t, []act{{id: "C67-C70-C71", title: "the event and its dead letter", setting: functions, play: func(s *stage) {
 		topic, h := s.topic("SignatureVersion", "2"), s.listen(functionPath)
@@ -174,7 +174,7 @@ func TestFunctionDelivery(t *testing.T) {
 		}
 		e := event.Records[0].SNS
 		s.has(texts(e), "MessageId", id, "MessageAttributes", "map[]", "SignatureVersion", "1")
-		e["SignatureVersion"], e["SigningCertURL"] = "2", e["SigningCertUrl"] // AWS says 1 and signs by 2
+		e["SignatureVersion"], e["SigningCertURL"] = "2", e["SigningCertUrl"] // AWS reports version 1 but signs with version 2
 		s.verify(e, "2")
 		letter := s.unwrap(s.one(dead, longestWait))
 		s.has(texts(letter), "MessageId", id, "Message", "m", "Records", "-", "MessageAttributes", "-")
@@ -182,7 +182,7 @@ func TestFunctionDelivery(t *testing.T) {
 	}}})
 }
 
-// texts are the members of a document as they print.
+// texts returns the members of a document, each formatted with fmt.Sprint.
 func texts(document tree) map[string]string {
 	members := map[string]string{}
 	for name, value := range document {

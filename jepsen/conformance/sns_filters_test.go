@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// filterCase is a policy, a message, and whether it is delivered.
+// filterCase is a filter policy, a message, and whether the message must be delivered.
 type filterCase struct {
 	ID            int
 	Scope, Policy string
@@ -18,8 +18,7 @@ type filterCase struct {
 	Outcome       string
 }
 
-// TestFilters has the cases of the filter engine, over the API, and C86–C96 beside
-// them.
+// TestFilters runs the filter engine's test cases through the API, along with cases C86–C96.
 func TestFilters(t *testing.T) {
 	acts := []act{
 		{id: "C95", title: "a nested policy for attributes", play: func(s *stage) {
@@ -94,7 +93,7 @@ func TestFilters(t *testing.T) {
 	perform(t, acts)
 }
 
-// filterCaseNames are the names of those that are cases of the API as well.
+// filterCaseNames maps filter engine cases to the conformance case IDs that they also cover.
 var filterCaseNames = map[string]string{
 	"filter_cases/67":      "C86",
 	"filter_cases/14":      "C88",
@@ -106,7 +105,7 @@ var filterCaseNames = map[string]string{
 	"filter_cases/95":      "C93",
 }
 
-// readFilterCases reads the cases that the engine is tested with, too.
+// readFilterCases reads test cases shared with the filter engine's unit tests.
 func readFilterCases(t *testing.T, name string) []filterCase {
 	t.Helper()
 	text, err := os.ReadFile("../../sns/testdata/" + name + ".json")
@@ -120,8 +119,7 @@ func readFilterCases(t *testing.T, name string) []filterCase {
 	return cases
 }
 
-// filter plays a case: what is not delivered when the publish is answered never
-// will be.
+// filter runs one case. It need not wait: a message that is not in the queue when Publish returns is never delivered.
 func (s *stage) filter(c *filterCase) {
 	topic, queueURL, sub := s.subscribed("FilterPolicyScope", c.Scope, "FilterPolicy", c.Policy)
 	s.has(s.subscriptionAttributes(sub), "FilterPolicy", c.Policy, "FilterPolicyScope", c.Scope)

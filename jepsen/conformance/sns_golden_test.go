@@ -8,27 +8,27 @@ import (
 	"sync"
 )
 
-// snsRecordings are the answers of Amazon SNS, and of SQS about what it delivered:
-// test name, step, answer as boto3 shows it.
+// snsRecordings returns the recorded responses of Amazon SNS, and of SQS for the delivered messages, as boto3 presents
+// them. They are keyed by test name and then by step.
 var snsRecordings = sync.OnceValues(func() (map[string]recording, error) {
 	text, err := os.ReadFile("testdata/recordings/test_sns.json")
 	if err != nil {
 		return nil, err
 	}
-	text = caller.ReplaceAll(text, []byte(":root")) // here everybody calls as the root of his account
+	text = caller.ReplaceAll(text, []byte(":root")) // in these tests every caller is its account's root user
 	var all map[string]recording
 	return all, json.Unmarshal(text, &all)
 })
 
 var caller = regexp.MustCompile(`:user/<resource:[0-9]+>`)
 
-// snsGolden compares answers of both services with a recorded test.
+// snsGolden compares SNS and SQS responses with a recorded test.
 type snsGolden struct {
 	*golden
 	stage *stage
 }
 
-// recorded is the recording of a test.
+// recorded returns the recording of the named test.
 func (s *stage) recorded(name string) *snsGolden {
 	s.Helper()
 	all, err := snsRecordings()
@@ -44,7 +44,7 @@ func (s *stage) recorded(name string) *snsGolden {
 	return &snsGolden{golden: g, stage: s}
 }
 
-// sns plays an action of SNS and compares its answer, which it returns.
+// sns calls an SNS action, compares the response with the recorded step, and returns the output.
 func (g *snsGolden) sns(step, action string, members in) tree {
 	g.Helper()
 	a := g.stage.sns(action, members)
@@ -52,7 +52,7 @@ func (g *snsGolden) sns(step, action string, members in) tree {
 	return a.out
 }
 
-// received compares what a queue gives, and deletes it.
+// received receives from a queue, compares the response with the recorded step, and deletes the messages.
 func (g *snsGolden) received(step, queueURL string, members in) {
 	g.Helper()
 	got := g.receivedAll(queueURL, 1, members)
@@ -63,8 +63,7 @@ func (g *snsGolden) received(step, queueURL string, members in) {
 	g.same(step, response)
 }
 
-// messages compares n messages of a queue, of which the recording has no answer
-// around them.
+// messages receives n messages and compares them with a step that recorded only the messages, not the full response.
 func (g *snsGolden) messages(step, queueURL string, n int, members in) {
 	g.Helper()
 	g.same(step, map[string]any{"Messages": g.receivedAll(queueURL, n, members)})

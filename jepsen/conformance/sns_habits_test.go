@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestSNSHabits plays requests to SNS as people and their libraries write them.
+// TestSNSHabits sends SNS requests in the forms that real users and client libraries produce.
 func TestSNSHabits(t *testing.T) {
 	const queueARN = "arn:aws:sqs:eu-west-1:000000000000:q"
 	perform(t, []act{

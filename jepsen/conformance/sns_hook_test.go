@@ -10,17 +10,17 @@ import (
 	"time"
 )
 
-// sink is the server of all endpoints: brokers call what is subscribed, so no case names
-// another host. Where no hook listens it answers 200, and confirms nothing.
+// sink serves every HTTP endpoint in these tests. Brokers really call subscribed URLs, so no case may name another
+// host. On a path without a hook, sink responds with 200 and confirms nothing.
 var (
 	sink  *httptest.Server
 	hooks sync.Map // path → *hook
 )
 
-// functionPath is where the function f of the setting functions is.
+// functionPath is the path on sink that serves the Lambda function f.
 const functionPath = "/function"
 
-// hook is an endpoint whose requests stay open until its case answers them.
+// hook is an HTTP endpoint whose requests stay open until the test responds to them.
 type hook struct {
 	stage        *stage
 	posts        chan hookPost
@@ -49,7 +49,7 @@ func serveHooks(w http.ResponseWriter, r *http.Request) {
 	h.posts <- p
 	select {
 	case status := <-p.status:
-		w.Header().Set("Location", "/elsewhere") // which would answer 200
+		w.Header().Set("Location", "/elsewhere") // a client that followed a redirect would get 200 there
 		w.WriteHeader(status)
 	case <-h.stage.Context().Done():
 	}
@@ -62,7 +62,7 @@ func (s *stage) listen(path string) *hook {
 	return h
 }
 
-// pendingHook subscribes a new hook, with attributes: name, value, name, value.
+// pendingHook subscribes a new hook without confirming it. attributes lists name and value pairs.
 func (s *stage) pendingHook(topic string, attributes ...string) *hook {
 	s.Helper()
 	path := "/" + s.name()
@@ -72,7 +72,7 @@ func (s *stage) pendingHook(topic string, attributes ...string) *hook {
 	return h
 }
 
-// hook is pendingHook, confirmed by its link.
+// hook subscribes a new hook and confirms it through its SubscribeURL.
 func (s *stage) hook(topic string, attributes ...string) *hook {
 	s.Helper()
 	h := s.pendingHook(topic, attributes...)
@@ -103,7 +103,7 @@ func (h *hook) next() hookPost {
 	return h.respond(http.StatusOK)
 }
 
-// silent checks that no further request has come after so long.
+// silent checks that no further request arrives within d.
 func (h *hook) silent(d time.Duration) {
 	h.stage.Helper()
 	if time.Sleep(d); len(h.posts) > 0 {
@@ -111,7 +111,8 @@ func (h *hook) silent(d time.Duration) {
 	}
 }
 
-// open follows a link, unsigned, to the broker under test wherever it leads.
+// open sends a link's query, unsigned, to the broker under test, ignoring the link's host. The response must have the
+// given status and contain part.
 func (s *stage) open(link string, status int, part string) {
 	s.Helper()
 	_, query, _ := strings.Cut(link, "/?")

@@ -249,7 +249,7 @@ func TestPublishing(t *testing.T) {
 	})
 }
 
-// successes are the ids of the entries that succeeded.
+// successes returns the space-separated IDs of the batch entries that succeeded.
 func (s *stage) successes(out tree) string {
 	s.Helper()
 	var ids []string

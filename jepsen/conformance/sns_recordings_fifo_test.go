@@ -2,7 +2,7 @@ package conformance
 
 import "strconv"
 
-// fifoPair makes a FIFO topic and a FIFO queue that is subscribed to it.
+// fifoPair creates a FIFO topic and a FIFO queue that is subscribed to it.
 func (s *stage) fifoPair(contentBased string) (topic, queueURL string) {
 	s.Helper()
 	topic = s.fifoTopic("ContentBasedDeduplication", contentBased)
@@ -11,8 +11,8 @@ func (s *stage) fifoPair(contentBased string) (topic, queueURL string) {
 	return topic, queueURL
 }
 
-// variants are the two forms of a test: with deduplication by content, and with
-// explicit ids.
+// variants returns a case that runs both recorded forms of a test: with content-based deduplication and with explicit
+// deduplication IDs.
 func variants(name string, play func(s *stage, g *snsGolden, contentBased bool)) act {
 	return act{id: name, play: func(s *stage) {
 		play(s, s.recorded(name+"[True]"), true)
@@ -103,7 +103,7 @@ var recordedFIFO = []act{
 	}),
 }
 
-// fifoEntries are the three messages of the recorded batches.
+// fifoEntries returns the three entries of the recorded batches.
 func fifoEntries(prefix string, first int, ids bool) []in {
 	entries := []in{
 		in{"Id": "1", "Message": "Test Message with two attributes", "Subject": "Subject"}.with(messageAttributes(twoAttributes)),

@@ -112,7 +112,7 @@ var recordedPublishes = []act{
 	}},
 }
 
-// plain asks a queue for messages without anything beside them.
+// plain holds ReceiveMessage parameters that request no attributes.
 var plain = in{"WaitTimeSeconds": 5}
 
 func recordedBatchErrors(s *stage) {

@@ -7,13 +7,13 @@ import (
 	"testing"
 )
 
-// TestSNSRecordings plays tests that were recorded on AWS again, call by call, and
-// compares code, text and shape of each answer.
+// TestSNSRecordings replays tests that were recorded on AWS, call by call, and compares the error code, text and
+// structure of each response.
 func TestSNSRecordings(t *testing.T) {
 	perform(t, slices.Concat(recordedTopics, recordedPublishes, recordedSubscriptions, recordedDeliveries, recordedFIFO))
 }
 
-// single is an act of one call.
+// single returns a test case that replays one recorded call.
 func single(name, step, action string, members func(s *stage) in) act {
 	return act{id: name, play: func(s *stage) { s.recorded(name).sns(step, action, members(s)) }}
 }

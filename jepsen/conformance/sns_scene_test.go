@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// stage is one case of SNS being played. Its queues are asked in AWS JSON.
+// stage is one run of an SNS test case. Its SQS calls use the JSON protocol.
 type stage struct{ *scene }
 
-// act is one case of SNS. Its id is one of README.md (C46), or a name.
+// act is one SNS test case. Its id is a case ID from README.md (such as C46) or a name.
 type act struct {
 	id      string
 	title   string
@@ -18,7 +18,7 @@ type act struct {
 	play    func(s *stage)
 }
 
-// perform runs each act, all at the same time.
+// perform runs the test cases in parallel.
 func perform(t *testing.T, acts []act) {
 	t.Parallel()
 	for _, c := range acts {
@@ -29,13 +29,13 @@ func perform(t *testing.T, acts []act) {
 	}
 }
 
-// request sends a request to SNS as it stands.
+// request sends a raw request to SNS.
 func (s *stage) request(r request) response {
 	s.Helper()
 	return s.ask(snsWire, r)
 }
 
-// sns plays an action of SNS.
+// sns calls an SNS action and returns the response.
 func (s *stage) sns(action string, members in) response {
 	s.Helper()
 	return s.request(snsRequest(action, members))
@@ -47,7 +47,7 @@ var voids = map[string]bool{
 	"SetSubscriptionAttributes": true, "Unsubscribe": true, "PutDataProtectionPolicy": true,
 }
 
-// done plays an action that must succeed, and returns its output.
+// done calls an SNS action that must succeed, and returns its output.
 func (s *stage) done(action string, members in) tree {
 	s.Helper()
 	a := s.sns(action, members)
@@ -55,20 +55,19 @@ func (s *stage) done(action string, members in) tree {
 	return a.out
 }
 
-// snsFaults are the HTTP statuses of codes that have another than 400.
+// snsFaults lists the HTTP status of each error code whose status is not 400.
 var snsFaults = map[string]int{
 	"NotFound": 404, "ResourceNotFound": 404, "AuthorizationError": 403, "MissingAuthenticationToken": 403,
 	"FilterPolicyLimitExceeded": 403,
 }
 
-// bad plays an action that must fail with the code and exactly this text; a text
-// that ends in … is a beginning.
+// bad calls an action that must fail with exactly this code and text. A text that ends in "…" matches as a prefix.
 func (s *stage) bad(action string, members in, code, text string) {
 	s.Helper()
 	s.wentWrong(action, s.sns(action, members), code, text)
 }
 
-// invalid is bad with the code InvalidParameter and the words before the reason.
+// invalid calls an action that must fail with InvalidParameter for the given reason.
 func (s *stage) invalid(action string, members in, reason string) {
 	s.Helper()
 	s.bad(action, members, "InvalidParameter", "Invalid parameter: "+reason)
@@ -95,13 +94,12 @@ func (s *stage) wentWrong(action string, a response, code, text string) {
 	s.hasRequestID(action, a)
 }
 
-// topic makes a topic with the given attributes: name, value, name, value.
+// topic creates a topic with attributes given as name and value pairs, and returns its ARN.
 func (s *stage) topic(attributes ...string) string {
 	s.Helper()
 	return s.create(s.name(), attributes...)
 }
 
-// fifoTopic makes a FIFO topic.
 func (s *stage) fifoTopic(attributes ...string) string {
 	s.Helper()
 	return s.create(s.name()+".fifo", append([]string{"FifoTopic", "true"}, attributes...)...)
@@ -120,36 +118,32 @@ func topicMembers(name string, attributes ...string) in {
 	return members
 }
 
-// arnOf is the ARN of a name that no topic has.
+// arnOf returns the ARN for a topic name without creating the topic.
 func (s *stage) arnOf(name string) string { return "arn:aws:sns:eu-west-1:000000000000:" + name }
 
 func topicName(arn string) string { return arn[strings.LastIndexByte(arn, ':')+1:] }
 
-// topicAttributes are those of a topic.
 func (s *stage) topicAttributes(topic string) map[string]string {
 	s.Helper()
 	return attributesOf(s.done("GetTopicAttributes", in{"TopicArn": topic}))
 }
 
-// subscriptionAttributes are those of a subscription.
 func (s *stage) subscriptionAttributes(subscription string) map[string]string {
 	s.Helper()
 	return attributesOf(s.done("GetSubscriptionAttributes", in{"SubscriptionArn": subscription}))
 }
 
-// setTopic sets an attribute of a topic.
 func (s *stage) setTopic(topic, name, value string) {
 	s.Helper()
 	s.done("SetTopicAttributes", in{"TopicArn": topic, "AttributeName": name, "AttributeValue": value})
 }
 
-// setSubscription sets an attribute of a subscription.
 func (s *stage) setSubscription(subscription, name, value string) {
 	s.Helper()
 	s.done("SetSubscriptionAttributes", in{"SubscriptionArn": subscription, "AttributeName": name, "AttributeValue": value})
 }
 
-// subscribe subscribes a queue, with attributes: name, value, name, value.
+// subscribe subscribes a queue to a topic, with attributes given as name and value pairs.
 func (s *stage) subscribe(topic, queueURL string, attributes ...string) string {
 	s.Helper()
 	return s.done("Subscribe", subscribeMembers(topic, s.arn(queueURL), attributes...)).text("SubscriptionArn")
@@ -163,14 +157,14 @@ func subscribeMembers(topic, queueARN string, attributes ...string) in {
 	return members
 }
 
-// subscribed makes a topic and a queue that is subscribed to it.
+// subscribed creates a topic and a queue that is subscribed to it.
 func (s *stage) subscribed(attributes ...string) (topic, queueURL, subscription string) {
 	s.Helper()
 	topic, queueURL = s.topic(), s.queue()
 	return topic, queueURL, s.subscribe(topic, queueURL, attributes...)
 }
 
-// publish publishes a message, with further members if given.
+// publish publishes a message, with optional extra parameters.
 func (s *stage) publish(topic, message string, more ...in) tree {
 	s.Helper()
 	members := in{"TopicArn": topic, "Message": message}
@@ -184,7 +178,7 @@ func (s *stage) publish(topic, message string, more ...in) tree {
 	return out
 }
 
-// all asks a queue for all there is of a message.
+// all holds ReceiveMessage parameters that request every system and message attribute.
 var all = in{"AttributeNames": []string{"All"}, "MessageAttributeNames": []string{"All"}, "WaitTimeSeconds": 5}
 
 // delivered receives one message and deletes it.
@@ -195,7 +189,7 @@ func (s *stage) delivered(queueURL string) tree {
 	return m
 }
 
-// envelope receives one message that is an envelope, and deletes it.
+// envelope receives and deletes one message, and returns its body parsed as an SNS envelope.
 func (s *stage) envelope(queueURL string) tree {
 	s.Helper()
 	return s.unwrap(s.delivered(queueURL))
@@ -210,8 +204,7 @@ func (s *stage) unwrap(m tree) tree {
 	return e
 }
 
-// gets checks which messages a queue has got, in any order, by their texts in
-// envelopes.
+// gets checks that a queue has received SNS envelopes with these message texts, in any order.
 func (s *stage) gets(queueURL string, want ...string) {
 	s.Helper()
 	left := map[string]int{}
@@ -227,7 +220,7 @@ func (s *stage) gets(queueURL string, want ...string) {
 	s.none(queueURL)
 }
 
-// publishEntries are n entries of a PublishBatch.
+// publishEntries returns n PublishBatch entries.
 func publishEntries(n int) []in {
 	list := make([]in, n)
 	for i := range list {
@@ -236,7 +229,7 @@ func publishEntries(n int) []in {
 	return list
 }
 
-// groupEntries are publishEntries for a FIFO topic, all of one group.
+// groupEntries returns n PublishBatch entries for a FIFO topic, all in one message group.
 func groupEntries(n int) []in {
 	list := publishEntries(n)
 	for i := range list {

@@ -27,7 +27,7 @@ func TestSignatures(t *testing.T) {
 			m := s.one(queueURL, all)
 			s.verify(s.unwrap(m), version)
 			s.change(queueURL, handle(m), 0)
-			again := s.one(queueURL, all) // and it is rendered alike again
+			again := s.one(queueURL, all) // a redelivery must have an identical body
 			if again.text("Body") != m.text("Body") {
 				s.Errorf("got\n%s\nthen\n%s", m.text("Body"), again.text("Body"))
 			}
@@ -78,8 +78,8 @@ func (s *stage) verify(e tree, version string) {
 	}
 }
 
-// certificateKey fetches the certificate, from the broker under test wherever the
-// URL leads, and returns its key.
+// certificateKey fetches the signing certificate from the broker under test, ignoring the URL's host, and returns its
+// public key.
 func (s *stage) certificateKey(url string) *rsa.PublicKey {
 	s.Helper()
 	_, name, ok := strings.Cut(url, "/SimpleNotificationService-")

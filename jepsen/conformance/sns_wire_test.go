@@ -8,8 +8,8 @@ import (
 	"strconv"
 )
 
-// snsWire is the Query protocol as SNS has it: lists and maps have an element of
-// their own around their members, and nothing is ever in JSON.
+// snsWire is the SNS variant of the Query protocol, in which lists and maps wrap their members in an extra element. SNS
+// has no JSON protocol.
 const snsWire wire = "sns"
 
 const (
@@ -17,8 +17,8 @@ const (
 	snsVersion   = "2010-03-31"
 )
 
-// signature says who sends a request, in the form of Signature Version 4. It is
-// not valid, which nobody checks yet.
+// signature returns headers that identify the caller in Signature Version 4 form. The signature is invalid, but the
+// broker under test does not verify it.
 func signature(service string) map[string]string {
 	return map[string]string{
 		"Authorization": "AWS4-HMAC-SHA256 Credential=test/20260101/eu-west-1/" + service + "/aws4_request, SignedHeaders=host, Signature=00",
@@ -26,7 +26,7 @@ func signature(service string) map[string]string {
 	}
 }
 
-// snsRequest makes the signed request for an action of SNS.
+// snsRequest builds a signed request for an SNS action.
 func snsRequest(action string, members in) request {
 	form := snsForm(action, members)
 	return request{method: http.MethodPost, header: signature("sns"), body: []byte(form.Encode())}
@@ -40,10 +40,10 @@ func snsForm(action string, members in) url.Values {
 	return form
 }
 
-// addSNS adds a member in the form of botocore's serializer.
+// addSNS adds a parameter to form, serialized as botocore does it.
 func addSNS(form url.Values, name string, value any) {
 	switch v := value.(type) {
-	case nil: // absent
+	case nil: // omit the parameter
 	case string:
 		form.Set(name, v)
 	case bool:
@@ -83,8 +83,8 @@ func addSNS(form url.Values, name string, value any) {
 	}
 }
 
-// snsLists and snsMaps are the members that are no texts; without anything in them
-// they cannot be told from an empty text.
+// snsLists and snsMaps name the response members that are lists and maps. In XML, an empty list or map is
+// indistinguishable from an empty string.
 var (
 	snsLists = map[string]bool{
 		"Topics": true, "Subscriptions": true, "Tags": true, "Successful": true, "Failed": true,
@@ -93,7 +93,7 @@ var (
 	snsMaps = map[string]bool{"Attributes": true, "attributes": true}
 )
 
-// foldSNS turns a structure into the tree that boto3 would give.
+// foldSNS converts an XML element to the tree that boto3 would return.
 func foldSNS(e element) tree {
 	out := tree{}
 	for _, c := range e.children {

@@ -9,30 +9,29 @@ import (
 	"testing"
 )
 
-// The calls of the Terraform provider for AWS, in its order: create, read back
-// until all that was set is there, read; set what has changed, read back; delete,
-// read until the queue is gone. A read-back that does not succeed at once hangs an
-// apply for minutes, so here each must succeed at the first try.
+// These tests make the calls of the Terraform AWS provider, in the provider's order. To create a queue, it creates,
+// polls until every attribute reads back, and reads. To update, it sets what changed and polls. To delete, it deletes
+// and polls until the queue is gone. Polling that does not succeed immediately stalls an apply for minutes, so here
+// every read-back must succeed on the first try.
 
-// stack is what a configuration declares: aws_sqs_queue twice, with tags, and of the
-// one queue aws_sqs_queue_policy and aws_sqs_queue_redrive_policy, of the other
-// aws_sqs_queue_redrive_allow_policy.
+// stack models a Terraform configuration with two tagged aws_sqs_queue resources. The main queue also has
+// aws_sqs_queue_policy and aws_sqs_queue_redrive_policy; the dead-letter queue has aws_sqs_queue_redrive_allow_policy.
 type stack struct {
 	*scene
 	queue, dead resource
 }
 
-// resource is one queue: what the configuration says, and where it is.
+// resource is the declared configuration of one queue, and its URL once created.
 type resource struct {
 	name       string
-	attributes map[string]string // of aws_sqs_queue
-	extras     map[string]string // of resources of their own, "" for none
+	attributes map[string]string // attributes set by the aws_sqs_queue resource
+	extras     map[string]string // attributes set by separate resources; "" means unset
 	tags       map[string]string
 	url        string
 }
 
-// differs returns the names of the attributes that a plan would change. Documents
-// are compared by meaning, as the provider does.
+// differs returns the names of the attributes that a plan would change. Like the provider, it compares JSON documents
+// semantically.
 func (r *resource) differs(got map[string]string) []string {
 	var names []string
 	for name, want := range r.all() {
@@ -58,7 +57,7 @@ func sameDocument(a, b string) bool {
 	return reflect.DeepEqual(left, right)
 }
 
-// apply makes the resource what the configuration says.
+// apply creates or updates the queue to match its configuration.
 func (s *stack) apply(r *resource) {
 	s.Helper()
 	if r.url == "" {
@@ -72,14 +71,14 @@ func (s *stack) apply(r *resource) {
 		s.ok("SetQueueAttributes", in{"QueueUrl": r.url, "Attributes": changed})
 		s.readBack(r, changed)
 	}
-	for name, value := range s.changes(r, r.extras) { // each is a resource of its own
+	for name, value := range s.changes(r, r.extras) { // each extra is a separate Terraform resource
 		s.ok("SetQueueAttributes", in{"QueueUrl": r.url, "Attributes": map[string]string{name: value}})
 		s.readBack(r, map[string]string{name: value})
 	}
 	s.applyTags(r)
 }
 
-// changes are those of the attributes that are not yet as they should be.
+// changes returns the wanted attributes whose current values differ.
 func (s *stack) changes(r *resource, wanted map[string]string) map[string]string {
 	s.Helper()
 	changed := map[string]string{}
@@ -148,7 +147,7 @@ func queueKind(name string) string {
 	return "queue"
 }
 
-// destroy takes off what is of its own first, then deletes the queue.
+// destroy clears the attributes set by separate resources, then deletes the queue.
 func (s *stack) destroy(r *resource) {
 	s.Helper()
 	for name := range r.extras {
@@ -179,7 +178,7 @@ func (s *stack) planIs(want ...string) {
 	}
 }
 
-// newStack is a configuration with names of its own.
+// newStack returns a configuration with unique queue names.
 func newStack(s *scene, suffix string, attributes map[string]string) *stack {
 	base := s.name()
 	return &stack{
@@ -211,7 +210,7 @@ func TestTerraform(t *testing.T) {
 	})
 }
 
-// live has a stack's life twice.
+// live runs the stack through its create, update and destroy cycle twice.
 func (s *stack) live() {
 	s.Helper()
 	for range 2 {

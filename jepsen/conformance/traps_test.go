@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Behaviour that other implementations of SQS got wrong. README.md has the list of
-// these traps, and names the cases that cover the others.
+// TestTraps covers behaviour that other SQS implementations got wrong. README.md lists all these traps, and names the
+// cases that cover those not tested here.
 func TestTraps(t *testing.T) {
 	play(t, []script{
 		{id: "T19", title: "an expired handle still hides, unless its message is gone", play: func(s *scene) {
@@ -201,7 +201,7 @@ func TestTraps(t *testing.T) {
 				}
 				ended <- a
 			}()
-			time.Sleep(500 * time.Millisecond) // let it park; if it did not, the answer is the same
+			time.Sleep(500 * time.Millisecond) // let the long poll start waiting; the response is the same if it has not
 			s.ok("DeleteQueue", in{"QueueUrl": q})
 			s.took(func() { s.failed("ReceiveMessage", <-ended, queueMissing) }, 0, early)
 		}},
@@ -237,7 +237,7 @@ func TestTraps(t *testing.T) {
 			s.sendAll(q, "a-1", "a-2", "a-3", "a-4", "a-5", "b-1")
 			messages := s.receive(q, most(10, 60))
 			s.bodies(messages, "a-1", "a-2", "a-3", "a-4", "a-5")
-			s.none(q) // and no error
+			s.none(q) // the receive is empty rather than an error
 			s.took(func() {
 				s.change(q, handle(messages[2]), 1)
 				s.bodies(s.receive(q, waitLong), "b-1")
@@ -290,8 +290,8 @@ func policy(arn string) string {
 	return fmt.Sprintf(`{"Version":"2012-10-17","Id":"p","Statement":[{"Sid":"s","Effect":"Allow","Principal":{"AWS":"*"},"Action":"SQS:SendMessage","Resource":%q}]}`, arn)
 }
 
-// refusedOr plays an action that may be refused in either of two ways: a
-// number that does not fit an integer is one that AWS does not tell about.
+// refusedOr returns a function that calls an action and expects any of the given error codes. AWS does not document the
+// error for a number that overflows an integer.
 func (s *scene) refusedOr(codes ...string) func(action string, members in) {
 	return func(action string, members in) {
 		s.Helper()
@@ -305,8 +305,7 @@ func (s *scene) refusedOr(codes ...string) func(action string, members in) {
 	}
 }
 
-// awaitCounts waits until the counts are as given: no answer tells when a
-// timeout ends.
+// awaitCounts polls until the queue has the given message counts, because no response reveals when a timeout expires.
 func (s *scene) awaitCounts(url string, visible, inFlight, delayed string) {
 	s.Helper()
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
@@ -318,7 +317,7 @@ func (s *scene) awaitCounts(url string, visible, inFlight, delayed string) {
 	s.counts(url, visible, inFlight, delayed)
 }
 
-// poll starts a long poll; the message that it gets comes on the channel.
+// poll starts a long poll and returns a channel for the message that it receives.
 func (s *scene) poll(url string) <-chan tree {
 	got := make(chan tree, 1)
 	go func() {

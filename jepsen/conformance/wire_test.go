@@ -15,16 +15,14 @@ import (
 	"strings"
 )
 
-// in holds members under their names in the AWS model. A value is a string,
-// int, bool, []byte (a blob), []string, in, []in, map[string]string, or nil
-// for a JSON null.
+// in holds request parameters under their names in the AWS API model. A value is a string, int, bool, []byte (a blob),
+// []string, in, []in, map[string]string, or nil for a JSON null.
 type in map[string]any
 
-// tree is an answer's output in the form of the JSON protocol, whichever
-// protocol it came in.
+// tree is the output of a response, normalized to the structure of the JSON protocol.
 type tree map[string]any
 
-// wire is one of the two protocols.
+// wire is a wire protocol: AWS JSON or Query.
 type wire string
 
 const (
@@ -36,31 +34,31 @@ const (
 type request struct {
 	method string // POST unless given
 	path   string // "/" unless given; may hold a query string
-	host   string // of the Host header, if not the endpoint's
+	host   string // Host header, if it differs from the endpoint
 	header map[string]string
 	body   []byte
 }
 
-// response is one HTTP response, read into the form that both protocols share.
+// response is an HTTP response, parsed into a form common to both protocols.
 type response struct {
 	wire   wire
 	status int
 	header http.Header
 	body   []byte
-	out    tree // of a 2xx
+	out    tree // output of a 2xx response
 
-	// Of an error:
+	// Fields of an error response:
 	kind    string // JSON: __type
 	code    string // Query: Code; JSON: from x-amzn-query-error
 	fault   string // Sender or Receiver
 	message string
-	detail  bool // XML: there is an empty Detail element
+	detail  bool // XML: whether an empty Detail element is present
 
-	requestID string // of the XML body
-	result    bool   // XML: there is an element for the output
+	requestID string // request ID in the XML body
+	result    bool   // XML: whether a result element is present
 }
 
-// render makes the request for an action.
+// render builds the request for an action.
 func (w wire) render(action string, members in) request {
 	if w == queryWire {
 		form := renderForm(action, members)
@@ -94,7 +92,7 @@ func renderJSON(members in) []byte {
 	return body.Bytes()
 }
 
-// flattened are the Query names of the list and map members.
+// flattened maps list and map parameters to their names in the Query protocol.
 var flattened = map[string]string{
 	"AWSAccountIds":               "AWSAccountId",
 	"Actions":                     "ActionName",
@@ -125,7 +123,7 @@ func renderForm(action string, members in) url.Values {
 
 func addForm(form url.Values, prefix, name, flat string, value any) {
 	switch v := value.(type) {
-	case nil: // absent
+	case nil: // omit the parameter
 	case string:
 		form.Set(prefix+name, v)
 	case int:
@@ -169,7 +167,7 @@ func addForm(form url.Values, prefix, name, flat string, value any) {
 	}
 }
 
-// do sends r to the broker at endpoint and reads the answer as one of w.
+// do sends r to the broker at endpoint and parses the response in protocol w.
 func (w wire) do(client *http.Client, endpoint string, r request) (response, error) {
 	path := r.path
 	if path == "" {
@@ -201,7 +199,7 @@ func (w wire) do(client *http.Client, endpoint string, r request) (response, err
 	return w.parse(resp.StatusCode, resp.Header, body)
 }
 
-// parse reads an answer. An error means that no SDK could read it either.
+// parse parses a response. An error means that no SDK could parse it either.
 func (w wire) parse(status int, header http.Header, body []byte) (response, error) {
 	a := response{wire: w, status: status, header: header, body: body}
 	var err error
@@ -238,7 +236,7 @@ func (a *response) parseJSON() error {
 	return nil
 }
 
-// element is a node of an XML answer.
+// element is a node of an XML response.
 type element struct {
 	name     string
 	space    string
@@ -261,7 +259,7 @@ func (e element) textOf(name string) string {
 
 const queryNamespace = "http://queue.amazonaws.com/doc/2012-11-05/"
 
-// parseXML reads an answer in one of the namespaces; fold makes a tree of its output.
+// parseXML parses an XML response in the given namespace. fold converts the result element to a tree.
 func (a *response) parseXML(namespace string, fold func(element) tree) error {
 	root, err := parseElement(a.body)
 	if err != nil {
@@ -375,8 +373,7 @@ func putIn(out tree, member, name string, value any) {
 	entries[name] = value
 }
 
-// at follows names of members and indexes of lists; nil means that there is
-// no such place.
+// at returns the value at a path of member names and list indexes, or nil if there is none.
 func (t tree) at(path ...any) any {
 	var here any = map[string]any(t)
 	for _, step := range path {
@@ -395,13 +392,13 @@ func (t tree) at(path ...any) any {
 	return here
 }
 
-// text is at, for a string; absent is "".
+// text returns the string at path, or "" if it is absent.
 func (t tree) text(path ...any) string {
 	text, _ := t.at(path...).(string)
 	return text
 }
 
-// number is at, for a number, which Query writes as a text; absent is "".
+// number returns the number at path as a string, which is how the Query protocol sends it, or "" if it is absent.
 func (t tree) number(path ...any) string {
 	if n, ok := t.at(path...).(float64); ok {
 		return strconv.FormatFloat(n, 'f', -1, 64)
@@ -409,7 +406,7 @@ func (t tree) number(path ...any) string {
 	return t.text(path...)
 }
 
-// list is at, for a list of structures.
+// list returns the list of structures at path.
 func (t tree) list(path ...any) []tree {
 	values, _ := t.at(path...).([]any)
 	var list []tree
@@ -420,7 +417,7 @@ func (t tree) list(path ...any) []tree {
 	return list
 }
 
-// texts is at, for a list of strings.
+// texts returns the list of strings at path.
 func (t tree) texts(path ...any) []string {
 	values, _ := t.at(path...).([]any)
 	var list []string
@@ -431,7 +428,7 @@ func (t tree) texts(path ...any) []string {
 	return list
 }
 
-// names are the keys of the structure at path, sorted.
+// names returns the sorted keys of the structure at path.
 func (t tree) names(path ...any) []string {
 	members, _ := t.at(path...).(map[string]any)
 	return sortedKeys(members)

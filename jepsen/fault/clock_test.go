@@ -12,8 +12,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// expectSkew checks that a fake broker's wall clock is off by as much, to the second
-// that its header has.
+// expectSkew checks that a fake broker's wall clock is off by the given amount, within the one-second resolution of the
+// Date header.
 func expectSkew(t *testing.T, n *fault.Node, by time.Duration) {
 	t.Helper()
 	before := time.Now()
@@ -23,8 +23,7 @@ func expectSkew(t *testing.T, n *fault.Node, by time.Duration) {
 	}
 }
 
-// clocks asks a fake broker for its wall clock and for its uptime, by its
-// monotonic clock.
+// clocks returns a fake broker's wall clock time and its uptime according to its monotonic clock.
 func clocks(t *testing.T, n *fault.Node) (wall time.Time, uptime time.Duration) {
 	t.Helper()
 	response, err := http.Get(n.Endpoint())
@@ -59,7 +58,7 @@ func TestSkewClockOfOneProcess(t *testing.T) {
 	}
 }
 
-// The clock is set while all threads read it.
+// The clock is skewed while all threads of the process are reading it.
 func TestSkewClockOfBusyProcess(t *testing.T) {
 	testenv.RequireAll(t) // needs ptrace
 	n := start(t)
@@ -94,13 +93,13 @@ func TestSkewClockOfBusyProcess(t *testing.T) {
 	for i := range responded {
 		responded[i].Store(0)
 	}
-	awaitAll(t, responded[:], 2) // the first may be one from before
+	awaitAll(t, responded[:], 2) // the first response may predate the clock change
 	if !n.Running() {
 		t.Errorf("the process has ended: %s", n.Output())
 	}
 }
 
-// awaitAll waits until all have counted as much.
+// awaitAll waits until every counter has reached least.
 func awaitAll(t *testing.T, counts []atomic.Int64, least int64) {
 	t.Helper()
 	end := time.Now().Add(timeout)

@@ -33,7 +33,7 @@ func newDisk(t *testing.T) *fault.Disk {
 	return d
 }
 
-// appendTo writes bytes and syncs them if asked.
+// appendTo writes size bytes to f and optionally syncs them.
 func appendTo(f *os.File, size int, sync bool) error {
 	if _, err := f.Write(bytes.Repeat([]byte("x"), size)); err != nil {
 		return err
@@ -55,9 +55,8 @@ func TestBrokenDiskLosesWhatWasNotSynced(t *testing.T) {
 	}
 }
 
-// breakAfterAppend writes 5000 bytes to a new file and syncs them, writes as many
-// more, and breaks and remounts the disk. It returns the time from the second write
-// until the disk was broken.
+// breakAfterAppend writes and syncs 5000 bytes in a new file, writes 5000 more, and then breaks and remounts the disk.
+// It returns the time from the second write until the disk was broken.
 func breakAfterAppend(t *testing.T, d *fault.Disk, path string) time.Duration {
 	t.Helper()
 	f, err := os.Create(path)
@@ -82,11 +81,11 @@ func breakAfterAppend(t *testing.T, d *fault.Disk, path string) time.Duration {
 	return took
 }
 
-// A mount namespace that somebody makes keeps a disk that was broken, whatever is
-// unmounted here.
+// Remounting must work even if another process's mount namespace keeps the broken disk mounted after it is unmounted
+// here.
 func TestRemountBesideAnotherNamespace(t *testing.T) {
 	d := newDisk(t)
-	keeper := exec.Command("unshare", "--mount", "cat") // until its input ends
+	keeper := exec.Command("unshare", "--mount", "cat") // holds the namespace until its stdin closes
 	stdin, err := keeper.StdinPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// arrivals is a device that notes when it is written to.
+// arrivals is a fake connection that records the time of each write.
 type arrivals struct {
 	net.Conn
 	start time.Time
@@ -29,7 +29,7 @@ func TestLinksTimeWhatTheyCarry(t *testing.T) {
 	const s = time.Second
 	tests := []struct {
 		link            Link
-		packets, stream []time.Duration // when three pieces of 100 bytes arrive; the link heals after a minute
+		packets, stream []time.Duration // arrival times of three 100-byte writes; the link heals after a minute
 	}{
 		{Link{Delay: s}, []time.Duration{s, s, s}, []time.Duration{s, s, s}},
 		{Link{Rate: 100}, []time.Duration{s, 2 * s}, []time.Duration{s, 2 * s, 3 * s}},

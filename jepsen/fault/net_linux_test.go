@@ -26,7 +26,7 @@ func newNetwork(t *testing.T, hosts int) *fault.Network {
 	return n
 }
 
-// echo makes a host answer every connection with what it sends.
+// echo starts a TCP echo server on h and returns its address.
 func echo(t *testing.T, h *fault.Host) string {
 	t.Helper()
 	l, err := h.Listen("tcp", h.Address()+":7000")
@@ -49,8 +49,7 @@ func echo(t *testing.T, h *fault.Host) string {
 	return l.Addr().String()
 }
 
-// trip sends a byte over a connection and returns how long the answer took; 0 if
-// there was none in the time.
+// trip sends a byte over conn and returns the round-trip time, or 0 if no reply arrives in time.
 func trip(t *testing.T, conn net.Conn, within time.Duration) time.Duration {
 	t.Helper()
 	start := time.Now()
@@ -87,7 +86,7 @@ func TestNetworkLinks(t *testing.T) {
 			t.Fatal("no answer over a link that loses a fifth")
 		}
 	}
-	for _, cut := range [][2]*fault.Host{{a, b}, {b, a}} { // either way is enough
+	for _, cut := range [][2]*fault.Host{{a, b}, {b, a}} { // cutting either direction breaks the round trip
 		n.Heal()
 		n.Set(cut[0], cut[1], fault.Link{Cut: true})
 		if took := trip(t, conn, 200*time.Millisecond); took != 0 {

@@ -17,11 +17,10 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// timeout is how long a test waits for what must come. TCP that meets losses, or a
-// machine that stands still, tries again ever more rarely.
+// timeout limits the wait for an expected event. It is long because TCP backs off after packet loss or a machine stall.
 const timeout = 2 * time.Minute
 
-// fakeMode in the environment makes this test binary play a broker.
+// fakeMode is the environment variable that makes this test binary act as a fake broker.
 const fakeMode = "HOLDFAST_FAKE_MODE"
 
 func TestMain(m *testing.M) {
@@ -31,8 +30,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// fake is `holdfast serve --json` reduced to its ports: it announces where it
-// listens, is ready, and ends with code 0 on SIGTERM.
+// fake is a minimal stand-in for `holdfast serve --json`: it announces its listen addresses, reports ready, and exits
+// with code 0 on SIGTERM.
 func fake(mode string, arguments []string) int {
 	_, _ = fmt.Fprintln(os.Stderr, "fake broker in mode", mode)
 	if mode == "corrupt" {

@@ -63,7 +63,7 @@ func TestOperationsWithoutResponseAreUnknown(t *testing.T) {
 	}
 }
 
-// A harness that is killed leaves half a line.
+// A killed test harness can leave a partial last line in the history file.
 func TestReadIgnoresTheLastLineThatWasCutOff(t *testing.T) {
 	var file bytes.Buffer
 	record(history.NewRecorder(&file))

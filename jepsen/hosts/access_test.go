@@ -19,7 +19,7 @@ import (
 
 const exposedMembers = "n1=127.0.0.1:21,n2=127.0.0.1:22,n3=127.0.0.1:23"
 
-// exposedMember returns member i, counted from 1, with a root key and both ports on all addresses.
+// exposedMember starts member i (counted from 1) with a root key, with both ports listening on all addresses.
 func exposedMember(t *testing.T, i int, directories string, flags ...string) node {
 	t.Helper()
 	name, secret := fmt.Sprint("n", i), filepath.Join(t.TempDir(), "root.secret")
@@ -34,7 +34,7 @@ func exposedMember(t *testing.T, i int, directories string, flags ...string) nod
 
 const exposedSecret = "the-secret-of-the-root"
 
-// expectUnsigned makes a request without credentials, and returns its status, which has to be one of these.
+// expectUnsigned sends a request without credentials and returns its status, which must be one of statuses.
 func expectUnsigned(t *testing.T, url string, statuses ...int) int {
 	t.Helper()
 	client := http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
@@ -47,7 +47,7 @@ func expectUnsigned(t *testing.T, url string, statuses ...int) int {
 	return response.StatusCode
 }
 
-// awaitRefusal asks until the node has an answer, which has to be no.
+// awaitRefusal repeats an unsigned request while the node returns 503, until it returns 403.
 func (n node) awaitRefusal() {
 	n.t.Helper()
 	await(n.t, "a refusal", func() bool { return expectUnsigned(n.t, n.Endpoint()+"/?Action=ListQueues", 403, 503) == 403 })
@@ -67,7 +67,7 @@ func TestNewClusterOnNetworkIsNeverOpen(t *testing.T) {
 	}
 }
 
-// A cluster of a release that verified nothing goes on with --insecure, and not without, until the switch.
+// A cluster upgraded from a release without authentication needs --insecure until access is switched to enforce.
 func TestInsecureClusterUpgraded(t *testing.T) {
 	if !isolated(t) {
 		return
@@ -105,7 +105,7 @@ func TestInsecureClusterUpgraded(t *testing.T) {
 		n.awaitRefusal()
 	}
 
-	testenv.Must(t, third.Kill()) // its snapshot still says open
+	testenv.Must(t, third.Kill()) // its snapshot still has access set to open
 	third = exposedMember(t, 3, directories)
 	third.awaitRefusal()
 	await(t, "that the way back is refused", func() bool {

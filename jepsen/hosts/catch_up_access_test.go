@@ -13,8 +13,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// insecureMember starts member i with --insecure and without a root key, so that only the access
-// setting closes its ports.
+// insecureMember starts member i with --insecure and without a root key, so that only the cluster's access setting
+// protects its ports.
 func insecureMember(t *testing.T, i int, dir string) node {
 	t.Helper()
 	name := fmt.Sprint("n", i)
@@ -26,7 +26,7 @@ func insecureMember(t *testing.T, i int, dir string) node {
 	return n
 }
 
-// expectClosed checks both ports of a node without credentials.
+// expectClosed checks that the API and the given admin paths reject requests without credentials.
 func (n node) expectClosed(adminPaths ...string) {
 	n.t.Helper()
 	for _, path := range adminPaths {
@@ -44,7 +44,7 @@ func TestMemberIsClosedWhileItCatchesUpWithAnEnforcingCluster(t *testing.T) {
 	t.Setenv("AWS_SECRET_ACCESS_KEY", exposedSecret)
 	dir := t.TempDir()
 	n3 := insecureMember(t, 3, dir)
-	expectUnsigned(t, n3.Admin()+"/status", http.StatusOK) // it explains why the cluster has not bootstrapped
+	expectUnsigned(t, n3.Admin()+"/status", http.StatusOK) // /status is open, to explain why the cluster has not bootstrapped
 	n1, n2 := exposedMember(t, 1, dir, "--insecure"), exposedMember(t, 2, dir, "--insecure")
 	awaitReady(n1, n2, n3)
 	succeeds := func(command ...string) {
@@ -55,13 +55,13 @@ func TestMemberIsClosedWhileItCatchesUpWithAnEnforcingCluster(t *testing.T) {
 	}
 	succeeds("user", "add", "app")
 	succeeds("settings", "set", "access", "enforce")
-	await(t, "n1 to apply the switch", func() bool { // if n3 leads, it may be the only one that has
+	await(t, "n1 to apply the switch", func() bool { // if n3 is the leader, the followers may not have applied it yet
 		access, _ := n1.Ask(t.Context(), "settings", "get", "access")
 		return strings.Contains(access, "enforce")
 	})
 	all := []string{"/status", "/metrics", "/debug/pprof/cmdline", "/queues?stale=true"}
 
-	// A restarted member replays a past in which access was open.
+	// A restarted member replays old log entries from when access was open.
 	testenv.Must(t, n3.Kill())
 	n3 = insecureMember(t, 3, dir)
 	await(t, "n3", func() bool {
@@ -78,7 +78,7 @@ func TestMemberIsClosedWhileItCatchesUpWithAnEnforcingCluster(t *testing.T) {
 	awaitReady(n3)
 	n3.expectClosed(all...)
 
-	// A node that reaches no other cannot know, and serves only the diagnostic routes.
+	// An isolated node cannot learn the access setting, and serves only the diagnostic routes.
 	for _, n := range []node{n1, n2, n3} {
 		testenv.Must(t, n.Kill())
 	}

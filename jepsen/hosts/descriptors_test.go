@@ -21,10 +21,10 @@ import (
 )
 
 func TestOutputWithoutReader(t *testing.T) {
-	if !isolated(t) { // the port must be known beforehand
+	if !isolated(t) { // a private network namespace allows a fixed port
 		return
 	}
-	for _, line := range []string{"true", "exec <&- >&- 2>&-"} { // a broken pipe; no descriptors at all
+	for _, line := range []string{"true", "exec <&- >&- 2>&-"} { // cases: a broken pipe, and closed standard descriptors
 		reader, writer, err := os.Pipe()
 		testenv.Must(t, err)
 		testenv.Must(t, reader.Close())
@@ -50,12 +50,12 @@ func TestOutputWithoutReader(t *testing.T) {
 	}
 }
 
-// While clients want more descriptors than there are, log and snapshots still get theirs.
+// The log and snapshots still get file descriptors while clients try to open more connections than the limit allows.
 func TestFewDescriptors(t *testing.T) {
 	testenv.RequireAll(t)
 	const limit = 128
 	n := start(t, fault.Options{Wrapper: after(fmt.Sprint("ulimit -n ", limit)), Flags: snapshotOften})
-	q := openQueue(t, n.Endpoint(), "q") // keeps its connection
+	q := openQueue(t, n.Endpoint(), "q") // q keeps its connection open
 	var crowd []net.Conn
 	connect := func() {
 		conn, err := net.Dial("tcp", strings.TrimPrefix(n.Endpoint(), "http://"))
@@ -69,7 +69,7 @@ func TestFewDescriptors(t *testing.T) {
 	client := newClient(t, n.Endpoint())
 	ask := func() error { return client.Call(t.Context(), "ListQueues", arguments{}, nil) }
 	await(t, "a client too many to be told so", func() bool {
-		connect() // in case a place has become free
+		connect() // in case a connection slot has become free
 		client.HTTP.CloseIdleConnections()
 		refusal, ok := errors.AsType[*workload.RefusedError](ask())
 		return ok && refusal.Status == http.StatusServiceUnavailable
@@ -78,7 +78,7 @@ func TestFewDescriptors(t *testing.T) {
 		connect()
 	}
 
-	const sent = 6 // more than a segment of the log holds
+	const sent = 6 // enough MiB to overflow a log segment
 	for range sent {
 		testenv.Must(t, q.send(strings.Repeat("x", 1<<20)))
 	}

@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// overlay returns a folder that has image as its lower layer, as a container's root has.
+// overlay mounts and returns an overlay directory with image as its lower layer, like a container's root.
 func overlay(t *testing.T, image string) string {
 	t.Helper()
 	layers, merged := memoryDir(t), t.TempDir()
@@ -43,7 +43,7 @@ func TestDataInLowerLayer(t *testing.T) {
 	n.expectMessages(2)
 }
 
-// A member that is sent a snapshot resets its log.
+// A member that receives a snapshot resets its log, even if the log is in an overlay's lower layer.
 func TestLogInLowerLayerIsReset(t *testing.T) {
 	if !isolated(t) {
 		return
@@ -51,7 +51,7 @@ func TestLogInLowerLayerIsReset(t *testing.T) {
 	const members = "n1=127.0.0.1:1,n2=127.0.0.1:2,n3=127.0.0.1:3"
 	var nodes []node
 	for i := range 3 {
-		small := t.TempDir() // a tenth of the disk is kept of the log
+		small := t.TempDir() // log retention is limited to a tenth of the disk
 		mount(t, "tmpfs", small, "tmpfs", 0, "size=128m")
 		nodes = append(nodes, launchMember(t, i, members, small))
 	}
@@ -84,7 +84,7 @@ func TestReadOnlyRoot(t *testing.T) {
 		return
 	}
 	data := memoryDir(t)
-	const thisMount = unix.MS_REMOUNT | unix.MS_BIND // of this namespace, not the file system behind it
+	const thisMount = unix.MS_REMOUNT | unix.MS_BIND // affects only this namespace's mount, not the file system
 	if err := unix.Mount("", "/", "", thisMount|unix.MS_RDONLY, ""); err != nil {
 		t.Skipf("cannot make the root read-only: %v", err)
 	}

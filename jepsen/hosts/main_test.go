@@ -13,10 +13,10 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// timeout is how long anything may take on a busy machine.
+// timeout limits every wait, with enough margin for a busy machine.
 const timeout = 2 * time.Minute
 
-// buildDir holds the broker if the tests have to build it.
+// buildDir holds the broker binary if the tests have to build it.
 var buildDir string
 
 var build = sync.OnceValues(func() (string, error) { return testenv.Broker(buildDir) })
@@ -48,7 +48,7 @@ func await(t *testing.T, what string, done func() bool) {
 	}
 }
 
-// program returns the path of a program, or skips the test.
+// program returns the path of the named executable, or skips the test if it is not installed.
 func program(t *testing.T, name string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)

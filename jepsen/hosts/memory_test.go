@@ -19,7 +19,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// tellMemory covers the cgroups with made-up ones of that limit. Nothing enforces it.
+// tellMemory mounts fake cgroup files that report the given memory limit. The limit is not enforced.
 func tellMemory(t *testing.T, limit uint64) {
 	t.Helper()
 	t.Setenv("GOMEMLIMIT", "")
@@ -54,8 +54,8 @@ func (n node) expectPeakBelow(limit uint64) {
 	}
 }
 
-// flood calls send on so many connections until enough says so, which is told how many
-// calls were taken and throttled. It returns the former.
+// flood calls send concurrently on the given number of connections until enough returns true for the counts of accepted
+// and throttled calls. It returns the number accepted.
 func flood(t *testing.T, connections int, send func() error, enough func(taken, throttled int64) bool) int {
 	t.Helper()
 	var taken, throttled, failed atomic.Int64
@@ -73,10 +73,10 @@ func flood(t *testing.T, connections int, send func() error, enough func(taken, 
 					continue
 				case isThrottled(err):
 					throttled.Add(1)
-				default: // a busy machine runs into timeouts
+				default: // timeouts are expected on a busy machine
 					failed.Add(1)
 				}
-				time.Sleep(time.Second) // as clients back off
+				time.Sleep(time.Second) // back off as a real client would
 			}
 		})
 	}
@@ -117,7 +117,7 @@ func (q queue) drain(connections int) int {
 	return int(count.Load())
 }
 
-// empty drains a queue of the messages that it has taken; the short form purges it.
+// empty drains the queue and checks that at least taken messages arrive. The short test purges the queue instead.
 func (q queue) empty(taken, connections int) {
 	q.t.Helper()
 	if !testenv.Long() {
@@ -132,7 +132,7 @@ func TestFloodOfLargeBodies(t *testing.T) {
 		return
 	}
 	const limit = 512 << 20
-	total := testenv.Size[int64](t, 250, 250, 1500) // MiB: more than may wait for a snapshot
+	total := testenv.Size[int64](t, 250, 250, 1500) // in MiB; more than can accumulate between snapshots
 	tellMemory(t, limit)
 	n := start(t, fault.Options{Flags: []string{"--request-timeout", "1m"}})
 	q, body := openQueue(t, n.Endpoint(), "q"), strings.Repeat("x", 1<<20)
@@ -142,8 +142,8 @@ func TestFloodOfLargeBodies(t *testing.T) {
 	n.expectPeakBelow(limit)
 }
 
-// Bodies go to disk, so it takes many messages to fill the memory: fewest if each has a
-// group of its own. The short form ends when sends wait, the long one when they are throttled.
+// Bodies go to disk, so filling the memory takes many messages; giving each its own group needs the fewest. The short
+// test ends when sends are delayed, and the long test when they are throttled.
 func TestFloodFillsMemory(t *testing.T) {
 	if !isolated(t) {
 		return

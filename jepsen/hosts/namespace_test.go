@@ -15,11 +15,11 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// outerMounts, in the environment of an isolated test, names the mount namespace that it has left.
+// outerMounts is the environment variable that gives an isolated test the mount namespace of its parent process.
 const outerMounts = "HOSTS_TEST_OUTER_MOUNTS"
 
-// isolated runs the test again in new mount and network namespaces, and reports whether
-// this is that run. If not, the test has its result and must return.
+// isolated reruns the test in new mount and network namespaces, and reports whether the caller is that rerun. If it
+// returns false, the rerun's result has been recorded and the caller must return.
 func isolated(t *testing.T) bool {
 	t.Helper()
 	testenv.RequireAll(t)
@@ -41,7 +41,7 @@ func isolated(t *testing.T) bool {
 	}
 	err = cmd.Wait()
 	for line := range strings.Lines(output.String()) {
-		if err != nil || strings.HasPrefix(line, " ") { // what the test has logged
+		if err != nil || strings.HasPrefix(line, " ") { // indented lines are the test's own log output
 			fmt.Fprint(t.Output(), line)
 		}
 	}
@@ -65,7 +65,7 @@ func raiseLoopback(t *testing.T) {
 	}
 }
 
-// mount mounts until the end of an isolated test, or skips it.
+// mount mounts a file system until the isolated test ends. It skips the test if mounting fails.
 func mount(t *testing.T, source, target, fsType string, flags uintptr, options string) {
 	t.Helper()
 	if os.Getenv(outerMounts) == "" {
@@ -77,7 +77,7 @@ func mount(t *testing.T, source, target, fsType string, flags uintptr, options s
 	t.Cleanup(func() { testenv.Must(t, unix.Unmount(target, unix.MNT_DETACH)) })
 }
 
-// memoryDir returns a folder that is a file system of its own.
+// memoryDir returns a directory on a new tmpfs.
 func memoryDir(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()

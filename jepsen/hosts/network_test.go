@@ -58,7 +58,7 @@ func TestMembersOverIPv6(t *testing.T) {
 	second.expectMessages(1)
 }
 
-// A member comes back under its name at another address, as a pod does.
+// A member restarts with the same host name but a new address, as a Kubernetes pod does.
 func TestMemberAtNewAddress(t *testing.T) {
 	if !isolated(t) {
 		return
@@ -69,7 +69,7 @@ func TestMemberAtNewAddress(t *testing.T) {
 	}
 	place("127.0.1.3")
 	mount(t, names, "/etc/hosts", "", unix.MS_BIND, "")
-	t.Setenv("GODEBUG", "netdns=go") // as in the static binary
+	t.Setenv("GODEBUG", "netdns=go") // use the pure Go resolver, as the static binary does
 	var nodes []node
 	for i := range 3 {
 		nodes = append(nodes, launchMember(t, i, "n1=n1.test:4568,n2=n2.test:4568,n3=n3.test:4568", t.TempDir()))

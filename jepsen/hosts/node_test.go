@@ -17,16 +17,16 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// snapshotOften has a node take a snapshot after any change.
+// snapshotOften holds the flags that make a node snapshot after every change.
 var snapshotOften = []string{"--test-mode", "--test-snapshot-entries", "1"}
 
-// node is a broker whose methods fail the test.
+// node is a broker process whose methods fail the test on error.
 type node struct {
 	*fault.Node
 	t *testing.T
 }
 
-// newNode returns a node that has yet to be started, and ends with the test.
+// newNode returns a node that is not started yet. It is stopped when the test ends.
 func newNode(t *testing.T, o fault.Options) node {
 	t.Helper()
 	o.Binary = broker(t)
@@ -51,7 +51,7 @@ func start(t *testing.T, o fault.Options) node {
 	return n
 }
 
-// after is a wrapper that runs a line of shell first.
+// after returns a command wrapper that runs a shell line before the broker.
 func after(line string) []string { return []string{"bash", "-ec", line + `; exec "$@"`, "bash"} }
 
 func (n node) stop() {
@@ -89,7 +89,7 @@ func (n node) status() (s fault.Status) {
 	return s
 }
 
-// awaitSnapshot returns when all that was applied is in a snapshot.
+// awaitSnapshot waits until a snapshot covers every entry applied so far.
 func (n node) awaitSnapshot() {
 	n.t.Helper()
 	applied := n.status().Groups[0].Applied
@@ -101,7 +101,7 @@ func (n node) expectMessages(want int) {
 	await(n.t, fmt.Sprint(want, " messages"), func() bool { return n.status().Totals.Visible == want })
 }
 
-// process returns the first word of a line of /proc/PID/status, as a number.
+// process returns the numeric value of key in /proc/PID/status, parsed in the given base.
 func (n node) process(key string, base int) uint64 {
 	n.t.Helper()
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
@@ -112,14 +112,14 @@ func (n node) process(key string, base int) uint64 {
 	return value
 }
 
-// queue is a queue with a client of its own.
+// queue is an SQS queue with its own client.
 type queue struct {
 	t      *testing.T
 	client *workload.Client
 	url    string
 }
 
-// arguments are those of an action.
+// arguments holds the parameters of an API action.
 type arguments map[string]any
 
 func newClient(t *testing.T, endpoint string) *workload.Client {
@@ -128,7 +128,7 @@ func newClient(t *testing.T, endpoint string) *workload.Client {
 	return &workload.Client{Endpoint: endpoint, Timeout: timeout, HTTP: &http.Client{Transport: transport}}
 }
 
-// openQueue creates a queue unless it is there.
+// openQueue returns the named queue, creating it if needed.
 func openQueue(t *testing.T, endpoint, name string) queue {
 	t.Helper()
 	attributes := map[string]string{"VisibilityTimeout": "3600"}
@@ -150,7 +150,7 @@ func (q queue) send(body string) error {
 	return q.call("SendMessage", arguments{"MessageBody": body}, nil)
 }
 
-// sendOne has a node take a message.
+// sendOne checks that the node at endpoint accepts a message.
 func sendOne(t *testing.T, endpoint string) {
 	t.Helper()
 	testenv.Must(t, openQueue(t, endpoint, "q").send("hello"))

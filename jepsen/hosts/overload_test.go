@@ -54,7 +54,7 @@ var overloads = []struct {
 		o.stall(60, o.Endpoint(), sqsHead("ReceiveMessage", fmt.Sprint("Content-Length: ", len(body)))+body)
 	}},
 	{"unread receives of escaped messages", false, func(o *overload) {
-		o.fillQueue(`"`) // six bytes in XML
+		o.fillQueue(`"`) // a quote escapes to six bytes in XML
 		o.stall(60, o.Endpoint(), "GET "+loadQueue+"?Action=ReceiveMessage&MaxNumberOfMessages=10&VisibilityTimeout=0 HTTP/1.1\r\nHost: localhost\r\n\r\n")
 	}},
 	{"large headers on the admin port", true, func(o *overload) {
@@ -104,8 +104,7 @@ var overloads = []struct {
 	}},
 }
 
-// TestOverloadSparesOtherAccounts has one account's clients be as costly as they can, while another
-// account sends small messages.
+// One account's clients consume as many resources as they can, while another account's small sends must still succeed.
 func TestOverloadSparesOtherAccounts(t *testing.T) {
 	testenv.RequireAll(t)
 	var files syscall.Rlimit
@@ -127,7 +126,7 @@ func TestOverloadSparesOtherAccounts(t *testing.T) {
 	}
 }
 
-// overload is a node with the queue "load" of one account and the queue "small" of another.
+// overload is a node with two accounts: one owns the queue "load" and the other the queue "small".
 type overload struct {
 	node
 	client       *http.Client
@@ -190,7 +189,7 @@ func (o *overload) request(method, url string, body []byte) *http.Request {
 	return r
 }
 
-// sqsRequest is unsigned if the key is zero.
+// sqsRequest builds an SQS request signed with key, or unsigned if key is the zero value.
 func (o *overload) sqsRequest(key sigv4.Credentials, action string, in arguments) *http.Request {
 	body, _ := json.Marshal(in)
 	r := o.request("POST", o.Endpoint(), body)
@@ -255,7 +254,7 @@ func sqsHead(action, headers string) string {
 	return "POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: AmazonSQS." + action + "\r\n" + headers + "\r\n\r\n"
 }
 
-// stall has clients×overloadScale clients send a text and then neither read nor write.
+// stall opens clients×overloadScale connections that send text and then neither read nor write.
 func (o *overload) stall(clients int, endpoint, text string) {
 	address, _ := url.Parse(endpoint)
 	request := []byte(text)

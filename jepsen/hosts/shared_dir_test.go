@@ -18,8 +18,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// sharedDir behaves like a folder that is shared into a virtual machine: it counts
-// in small blocks, but likes large writes.
+// sharedDir is a FUSE file system that mimics a directory shared into a virtual machine: it counts space in small
+// blocks, but reports a large preferred I/O size.
 type sharedDir struct {
 	fuse.RawFileSystem
 	free    atomic.Uint64 // bytes
@@ -35,8 +35,8 @@ func (s *sharedDir) StatFs(_ <-chan struct{}, _ *fuse.InHeader, out *fuse.Statfs
 
 func (s *sharedDir) FsyncDir(<-chan struct{}, *fuse.FsyncIn) fuse.Status { return s.syncDir }
 
-// mount returns where the folder is. Only other processes may use it: one that serves
-// its own requests can deadlock.
+// mount mounts the file system and returns its path. Only other processes may use it, because a process that serves its
+// own FUSE requests can deadlock.
 func (s *sharedDir) mount(t *testing.T) string {
 	t.Helper()
 	root, err := fs.NewLoopbackRoot(memoryDir(t))

@@ -14,8 +14,8 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// startInTerminal runs a node in a session of its own with a new terminal, after a line
-// of shell. Closing the file hangs up.
+// startInTerminal runs a shell line and then a node, in a new session with its own pseudo-terminal. Closing the
+// returned file hangs up the terminal.
 func startInTerminal(t *testing.T, line string) (node, *os.File) {
 	t.Helper()
 	testenv.RequireAll(t)
@@ -31,7 +31,7 @@ func startInTerminal(t *testing.T, line string) (node, *os.File) {
 	return start(t, fault.Options{Wrapper: wrapper}), terminal
 }
 
-// unignore has children begin with the default for a signal, however the tests were started.
+// unignore makes child processes start with the default action for s, even if this process inherited s as ignored.
 func unignore(s os.Signal) {
 	if signal.Ignored(s) {
 		signal.Notify(make(chan os.Signal, 1), s)

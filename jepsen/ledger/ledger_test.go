@@ -88,7 +88,7 @@ func TestTable(t *testing.T) {
 }
 
 func TestAppendSideBySide(t *testing.T) {
-	path := fileWith(t, "\ufeff"+bugLine+"\r\n\r\n"+bugLine) // as an editor may leave it
+	path := fileWith(t, "\ufeff"+bugLine+"\r\n\r\n"+bugLine) // BOM, CRLF and no final newline, as an editor may save it
 	const runs = 16
 	var wg sync.WaitGroup
 	for range runs {

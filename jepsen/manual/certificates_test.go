@@ -17,8 +17,8 @@ import (
 	"holdfast.internal/jepsen/manual"
 )
 
-// Under load all certificates are renewed, the leader's expires, every node restarts, and
-// key and authority change. No send fails, and every node has every message.
+// testCertificates runs under load: it renews all certificates, lets the leader's expire, restarts every node, and
+// changes the key and the CA. No send may fail, and every node must have every message.
 func testCertificates(t *testing.T, p *manual.Page) {
 	c := &certifiedCluster{t: t, page: p, nodes: []string{"n1", "n2", "n3"}}
 	c.start()
@@ -54,7 +54,7 @@ func testCertificates(t *testing.T, p *manual.Page) {
 		return code == 0
 	})
 
-	p.Shell("cp n2-key.pem /etc/holdfast/n1-key.pem") // half a pair
+	p.Shell("cp n2-key.pem /etc/holdfast/n1-key.pem") // the key no longer matches the certificate
 	c.awaitLog("n1", "private key does not match")
 	c.restart("n2")
 	c.underLoad(c.nodes, func() {
@@ -66,7 +66,7 @@ func testCertificates(t *testing.T, p *manual.Page) {
 	c.restart("n3")
 }
 
-// certifiedCluster is the three nodes of the page, with one queue.
+// certifiedCluster is the page's three-node TLS cluster, with one queue.
 type certifiedCluster struct {
 	t     *testing.T
 	page  *manual.Page
@@ -110,7 +110,7 @@ func (c *certifiedCluster) restart(node string) {
 	}
 }
 
-// underLoad sends through the nodes while do runs, and repeats nothing.
+// underLoad sends messages through the nodes, without retries, while do runs.
 func (c *certifiedCluster) underLoad(nodes []string, do func()) {
 	var senders sync.WaitGroup
 	defer senders.Wait()
@@ -152,7 +152,7 @@ func (c *certifiedCluster) status(node string) (s certifiedStatus) {
 	return s
 }
 
-// get takes a new connection each time: on a used one, net/http repeats what fails.
+// get uses a new connection each time, because net/http silently retries failures on a reused connection.
 func (*certifiedCluster) get(url string) ([]byte, error) {
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 2 * time.Minute}
 	response, err := client.Get(url)

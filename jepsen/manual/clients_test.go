@@ -19,16 +19,16 @@ func TestClientsPage(t *testing.T) {
 	p.UseAWS(aws)
 	p.Run("holdfast serve")
 	testenv.Contains(t, p.Run("create-queue"), "/hello")
-	p.StandIn("python", fmt.Sprintf("exec %q", filepath.Join(filepath.Dir(aws), "python"))) // which has boto3
+	p.StandIn("python", fmt.Sprintf("exec %q", filepath.Join(filepath.Dir(aws), "python"))) // the AWS CLI's Python has boto3
 	testenv.Contains(t, p.Shell("python <<'END'\n"+sampleProgram(t, "clients.md", "python")+"END"), "world")
 
-	p.Server("n1").Stop() // the environment gives the next one the same ports
+	p.Server("n1").Stop() // the environment gives the next node the same ports
 	host, _, _ := strings.Cut(p.Address("127.0.0.1:4566"), ":")
 	p.Replace("http://127.0.0.1:$", "http://"+host+":$")
 	testenv.Contains(t, p.Run("--ephemeral"), "/test")
 	p.Shell("test ! -e holdfast.port")
 
-	// The user's module has the checkout's requirements already, so that nothing is downloaded.
+	// The sample module reuses this checkout's go.mod and go.sum, so that nothing is downloaded.
 	const prepare = `ln -s "$1" holdfast; mkdir shop bin; ln -s "$2" bin/holdfast; PATH=$PWD/bin:$PATH
 cd shop; cat > shop_test.go; cp ../holdfast/go.{mod,sum} .; go mod edit -module shop
 go() { [[ $* == "mod tidy" ]] || command go "$@"; }
@@ -46,7 +46,7 @@ go() { [[ $* == "mod tidy" ]] || command go "$@"; }
 	testenv.Contains(t, p.Shell("curl -sS http://127.0.0.1:4566 -H 'Origin: null' -d Action=ListQueues"), "AccessDenied")
 }
 
-// sampleProgram returns the first block of a page that is fenced as the language.
+// sampleProgram returns the page's first fenced code block in the given language.
 func sampleProgram(t *testing.T, page, language string) string {
 	t.Helper()
 	markdown, err := os.ReadFile(filepath.Join(tool.Checkout(t), "docs", page))

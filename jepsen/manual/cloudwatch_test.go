@@ -16,7 +16,7 @@ func TestCloudWatchPage(t *testing.T) {
 	p.Shell("holdfast serve --test-mode --test-minute 1s")
 	p.Server("n1").AwaitReady()
 
-	var states, reasons sync.Map // the last state by alarm name, and all reasons
+	var states, reasons sync.Map // the last state of each alarm by name, and the set of reasons seen
 	webhook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		var envelope struct{ SubscribeURL, Message string }
 		var page struct{ AlarmName, OldStateValue, NewStateValue, NewStateReason string }
@@ -26,7 +26,7 @@ func TestCloudWatchPage(t *testing.T) {
 				response.Body.Close()
 			}
 		} else if json.Unmarshal([]byte(envelope.Message), &page) == nil {
-			if page.OldStateValue != "INSUFFICIENT_DATA" || page.NewStateValue != "OK" { // the first OK may be overtaken
+			if page.OldStateValue != "INSUFFICIENT_DATA" || page.NewStateValue != "OK" { // the initial OK may arrive after a later state
 				states.Store(page.AlarmName, page.NewStateValue)
 			}
 			reasons.Store(page.NewStateReason, true)
@@ -44,7 +44,7 @@ func TestCloudWatchPage(t *testing.T) {
 	p.Run("set-alarm-state")
 	p.Await("the test page", func() bool { _, ok := reasons.Load("Test page"); return ok })
 
-	// A poison message, in a queue that did not exist when the alarms were created.
+	// Create a poison message in a queue that did not exist when the alarms were created.
 	p.Shell("holdfast queue create orders; holdfast queue send orders o-1; for _ in 1 2 3; do holdfast queue receive orders --visibility-timeout 0; done")
 	awaitWarningPage("ALARM")
 	call(p, "PurgeQueue&QueueUrl=orders")

@@ -34,8 +34,8 @@ func runSecureCluster(t *testing.T, p *manual.Page) {
 	p.Server("n3").Kill()
 	p.Shell("rm -r n3-data")
 	p.Server("n3").Start()
-	awaitOutput(p, "holdfast status --admin 127.0.0.1:4567,127.0.0.2:4567", "n3 down")         // it may have led
-	p.Shell("holdfast member replace n3=127.0.0.3:4568 --admin 127.0.0.3:4567,127.0.0.1:4567") // n3 is skipped
+	awaitOutput(p, "holdfast status --admin 127.0.0.1:4567,127.0.0.2:4567", "n3 down")         // n3 may have been the leader
+	p.Shell("holdfast member replace n3=127.0.0.3:4568 --admin 127.0.0.3:4567,127.0.0.1:4567") // the CLI skips n3's admin address
 	p.Server("n1").Kill()
 	awaitOutput(p, "holdfast queue list --admin 127.0.0.3:4567", "orders")
 	awaitOutput(p, "holdfast queue list", "orders") // the first address in HOLDFAST_ADMIN is down

@@ -17,7 +17,7 @@ func TestConfigurationPage(t *testing.T) {
 	testenv.Contains(t, p.Shell("holdfast settings get purge-wait"), "30s")
 
 	const public = "https://queues.example.com"
-	p.Replace(public, public) // only stored
+	p.Replace(public, public) // keep the URL as written; it is never contacted
 	p.Run("public-url")
 	testenv.Contains(t, call(p, "CreateQueue&QueueName=orders"), public+"/000000000000/orders")
 }

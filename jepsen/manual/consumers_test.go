@@ -34,7 +34,8 @@ func TestConsumersPage(t *testing.T) {
 	testenv.Contains(t, p.Run("queue unpark"), "billed ann: bad order\nbilled ann: next order\n", "\nann: bad order\n")
 }
 
-// saveProgram saves the block that follows the name of a file in consumers.md, with the test's addresses.
+// saveProgram writes the code block that follows a file name in consumers.md to that file, substituting the test's
+// addresses.
 func saveProgram(t *testing.T, p *manual.Page, name string) {
 	t.Helper()
 	markdown, err := os.ReadFile(tool.Checkout(t) + "/docs/consumers.md")
@@ -53,7 +54,8 @@ func followMappingExample(t *testing.T, p *manual.Page) {
 	defer function.Stop()
 	testenv.Contains(t, p.Run("create-event-source-mapping"), "ReportBatchItemFailures", "credit", "payments")
 
-	// The invalid p2 has left no key behind. Of a batch with a bad record, only that one stays.
+	// The invalid payment p2 left no idempotency key behind. In a batch with a bad record, only that record stays
+	// queued.
 	p.Shell(`holdfast queue pause payments
 holdfast queue send payments 'not JSON'
 holdfast queue send payments '{"id": "p2", "account": "ann", "cents": 1}'
@@ -78,7 +80,7 @@ aws --endpoint-url http://127.0.0.1:4566 lambda create-event-source-mapping --fu
 		t.Errorf("a message overtook the head of its group:\n%s", output)
 	}
 
-	p.StandIn("docker", `[[ $1 == run ]]`) // the tested clients run the emulator
+	p.StandIn("docker", `[[ $1 == run ]]`) // the client tests run the real emulator
 	testenv.Contains(t, p.Run("docker run"), "ship=http://"+p.Address("127.0.0.1:9000"))
 }
 
@@ -86,7 +88,7 @@ func followGoExample(t *testing.T, p *manual.Page) {
 	t.Helper()
 	saveProgram(t, p, "main.go")
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", p.Path("consumer"), p.Path("main.go"))
-	build.Dir = tool.Checkout(t) // which has the requirements
+	build.Dir = tool.Checkout(t) // the checkout's go.mod has the dependencies
 	if output, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build main.go: %v\n%s", err, output)
 	}

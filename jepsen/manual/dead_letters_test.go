@@ -13,7 +13,7 @@ func TestDeadLettersPage(t *testing.T) {
 	serve(p, "other")
 	readme, err := os.ReadFile("../../README.md")
 	testenv.Must(t, err)
-	p.Shell(submatch(t, "bin/(holdfast queue create .+)", string(readme))) // readers have run the quick start
+	p.Shell(submatch(t, "bin/(holdfast queue create .+)", string(readme))) // the page assumes that the quick start was run
 	p.Run("--dead-letter-queue")
 	testenv.Contains(t, p.Run("order-17"), "1 of 1 moved", "Received and deleted 1 message.")
 	send := func(queue, body string) (id string) {

@@ -59,7 +59,7 @@ func testIAMAPI(t *testing.T, p *manual.Page) {
 	testenv.Contains(t, signedCall(p, id+":"+secret, "sqs", "CreateQueue&QueueName=q"), "<QueueUrl>")
 }
 
-// signedCall sends a Query request with a key, given as ID:SECRET, and returns the answer.
+// signedCall sends a Query request signed with key, given as ID:SECRET, and returns the response.
 func signedCall(p *manual.Page, key, service, action string) string {
 	return p.Shell(fmt.Sprintf(`curl -s -i --user "%s" --aws-sigv4 aws:amz:us-east-1:%s http://127.0.0.1:4566 -d 'Action=%s'`, key, service, action))
 }
@@ -75,7 +75,7 @@ func madeKey(t *testing.T, response string) (id, secret string) {
 	return match[1], match[2]
 }
 
-// filesWith names the files below a folder that hold the text: as it is, in hex or in base64.
+// filesWith returns the files under directory that contain text, whether plain, hex-encoded or base64-encoded.
 func filesWith(t *testing.T, directory, text string) (names []string) {
 	t.Helper()
 	spellings := []string{text, hex.EncodeToString([]byte(text))}
@@ -97,7 +97,8 @@ func filesWith(t *testing.T, directory, text string) (names []string) {
 	return names
 }
 
-// keepTraces uses a key well and badly, leaves all that the node tells in /var, and stops it.
+// keepTraces makes valid and invalid requests with key, saves all the node's diagnostic output in /var, and stops the
+// node.
 func keepTraces(t *testing.T, p *manual.Page, key string) {
 	t.Helper()
 	responses := signedCall(p, key, "sqs", "CreateQueue&QueueName=q") + signedCall(p, key, "iam", "ListUsers") +
@@ -143,7 +144,7 @@ func testMasterKey(t *testing.T, p *manual.Page) {
 	testenv.Contains(t, p.Run("settings reseal"), "re-encrypted: 1")
 	p.Run("sed -i")
 	testenv.Contains(t, p.Shell("cat /etc/holdfast/master.retired"), oldKey)
-	testenv.Contains(t, p.Shell("ls -l /etc/holdfast/master.key"), "-rw-r-----") // the mode stands in for the owner, which only root can change
+	testenv.Contains(t, p.Shell("ls -l /etc/holdfast/master.key"), "-rw-r-----") // checks the mode instead of the owner, which only root can change
 	server.Stop()
 	server.Start()
 	server.AwaitReady()

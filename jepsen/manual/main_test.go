@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/jepsen/manual"
 )
 
-// buildDir holds the broker if the tests have to build it.
+// buildDir holds the broker binary if the tests have to build it.
 var buildDir string
 
 var build = sync.OnceValues(func() (string, error) { return testenv.Broker(buildDir) })
@@ -34,7 +34,7 @@ func broker(t *testing.T) string {
 	return binary
 }
 
-// open opens a page of docs/, and makes the test parallel. Pages need bash, curl and other programs.
+// open opens a page of docs/ and marks the test parallel. Running a page needs bash, curl and other tools.
 func open(t *testing.T, name string) *manual.Page {
 	t.Helper()
 	testenv.RequireAll(t)

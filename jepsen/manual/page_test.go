@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/jepsen/manual"
 )
 
-// writePage writes Markdown whose fences are given as ~~~.
+// writePage writes Markdown to a temporary file, turning ~~~ into code fences, and returns the path.
 func writePage(t *testing.T, markdown string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "page.md")
@@ -61,7 +61,7 @@ holdfast serve --no-such-flag
 	testenv.Contains(t, p.RunExit("serve", 2), "unknown flag")
 }
 
-// failures is a test that notes its failures instead of failing.
+// failures wraps testing.T to record failures instead of failing the test.
 type failures struct {
 	*testing.T
 	text string

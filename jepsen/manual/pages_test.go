@@ -12,7 +12,7 @@ import (
 
 const checkout = "../.."
 
-// sources reads the files of the checkout whose names end so, by their paths within it.
+// sources returns the contents of the checkout's files that have the given suffix, keyed by relative path.
 func sources(t *testing.T, suffix string) map[string]string {
 	t.Helper()
 	texts := map[string]string{}
@@ -37,7 +37,7 @@ func sources(t *testing.T, suffix string) map[string]string {
 	return texts
 }
 
-// Open sees to it that all blocks of a page are run, and this test that it is called.
+// manual.Open checks that all blocks of a page are run. This test checks that some test opens every page.
 func TestEveryPageIsRun(t *testing.T) {
 	opened := map[string]bool{}
 	opening := regexp.MustCompile(`\b(?:open|manual\.Open)\(.*["/]([\w-]+\.md)"`)
@@ -92,7 +92,7 @@ func TestEveryLinkResolves(t *testing.T) {
 		}
 	}
 
-	// Messages, comments and alert rules name pages too.
+	// Messages, comments and alert rules also refer to pages.
 	mention := regexp.MustCompile(`\b(docs/[a-z-]+\.md)#?([\w-]*)`)
 	for _, suffix := range []string{".go", ".yaml"} {
 		for path, text := range sources(t, suffix) {
@@ -103,7 +103,7 @@ func TestEveryLinkResolves(t *testing.T) {
 	}
 }
 
-// anchors are the names that GitHub gives the headings of a page.
+// anchors returns the anchor names that GitHub generates for a page's headings.
 func anchors(page string) (names []string) {
 	punctuation := regexp.MustCompile(`[^\pL\pN_ -]`)
 	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)`).FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {

@@ -14,13 +14,13 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// site simulates the hosts of the production guide. Each has a loopback address and a directory as its
-// root. Package managers, SSH and systemd are stand-ins; packaging/test/install tests the real package.
+// site simulates the hosts of the production guide. Each host has a loopback address and its own root directory.
+// Package managers, SSH and systemd are stubs; packaging/test/install tests the real package.
 type site struct {
 	*manual.Page
 	t       *testing.T
-	network string // replaces 10.0.0.
-	start   string // the unit's command, with the arguments as written
+	network string // loopback prefix that replaces the page's "10.0.0."
+	start   string // the systemd unit's start command, with its arguments as written
 }
 
 var siteHosts = []string{"n1", "n2", "n3", "lb", "admin"} // 10.0.0.1 to 10.0.0.5
@@ -37,8 +37,8 @@ func newSite(t *testing.T, p *manual.Page) *site {
 	}
 	p.Replace("https://queues.example.com", "https://"+s.network+"4"+s.port(":443"))
 	p.Replace("--host queues.example.com", "--host "+s.network+"4")
-	p.Replace(":/etc/", ":/etc/")             // scp resolves a remote path
-	p.Replace("GET /health/", "GET /health/") // not a file
+	p.Replace(":/etc/", ":/etc/")             // keep as written; scp resolves the remote path
+	p.Replace("GET /health/", "GET /health/") // keep as written; this is not a file path
 	p.Replace("user haproxy", fmt.Sprint("uid ", os.Getuid()))
 	p.Replace("group haproxy", fmt.Sprint("gid ", os.Getgid()))
 	p.Replace("15s", "1s")
@@ -46,7 +46,7 @@ func newSite(t *testing.T, p *manual.Page) *site {
 	return s
 }
 
-// port returns the free port that stands for a port of the page on all hosts.
+// port returns the free port that replaces one of the page's ports on all hosts.
 func (s *site) port(written string) string {
 	address := s.Address("127.0.0.1" + written)
 	return address[strings.LastIndex(address, ":"):]
@@ -68,7 +68,7 @@ func (s *site) on(host string) *site {
 }
 
 func (s *site) provideCommands() {
-	// ROOT is the root of the host that SSH connected to.
+	// ROOT is the root directory of the host that SSH connected to.
 	hosts := fmt.Sprintf("hosts=%q; root=${ROOT:-%q}\n", s.Path("hosts"), s.root("admin"))
 	s.StandIn("ssh", hosts+`export ROOT=$hosts/${1#root@}; shift; mkdir -p "$ROOT/root"; cd "$ROOT/root"; exec bash -c "$*"`)
 	s.StandIn("scp", hosts+`target=${*: -1}; host=${target%%:*}; path=${target#*:}; root=$hosts/${host#root@}
@@ -91,8 +91,8 @@ mkdir -p "$root/etc/holdfast" "$examples"; cp -r %q/packaging/prometheus "$examp
 exec %[1]q "$@"`, binary))
 }
 
-// checkPermissions checks that the unit's user could read each file in a node's configuration, that nobody else
-// could read a secret, and that the unit may write to the backup and audit directories.
+// checkPermissions checks that the service user can read each file in a node's configuration, that no other user can
+// read a secret, and that the unit can write to the backup and audit directories.
 func (s *site) checkPermissions(node string) {
 	config, owners := s.read(s.root(node)+"/etc/holdfast/holdfast.yaml"), s.read(s.Path("owners"))
 	owned := func(path string) bool { return strings.Contains(owners, "holdfast "+path+"\n") }
@@ -112,7 +112,7 @@ func (s *site) checkPermissions(node string) {
 	}
 }
 
-// startHAProxy runs the page's configuration under a common limit on open files.
+// startHAProxy runs HAProxy with the page's configuration and a typical open-file limit.
 func (s *site) startHAProxy() *manual.Terminal {
 	balancer := s.Background("prlimit --nofile=4096 haproxy -db -f /etc/haproxy/haproxy.cfg")
 	awaitOutput(s.Page, "curl -sS -w '%{http_code}' --cacert tls/ca.pem https://queues.example.com/health/ready", "200")

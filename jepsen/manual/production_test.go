@@ -70,7 +70,8 @@ func (s *site) checkAccessControl() {
 	members := curl + `--aws-sigv4 aws:amz:us-east-1:holdfast --user "$(cat root.id):$(cat root.secret)" https://10.0.0.1:4567/cluster`
 	testenv.Contains(s.t, s.Shell(members), `"console_url":"https://`+s.network+"2:")
 
-	// Clients connect from 127.0.0.1, and the load balancer from its own address. The client's header must not count.
+	// Clients connect from 127.0.0.1, and the load balancer from its own address. The client's forged X-Forwarded-For
+	// header must be ignored.
 	audit := "cat " + s.Path("hosts") + "/*/var/log/*/audit.log | grep PurgeQueue"
 	awaitOutput(s.Page, audit, `"sourceIPAddress":"127.0.0.1"`)
 }

@@ -25,6 +25,6 @@ func TestReadme(t *testing.T) {
 	defer trial.Stop()
 	awaitOutput(p, "curl -fsS http://127.0.0.1:4566 -d Action=CreateQueue -d QueueName=hello", "/000000000000/hello")
 
-	p.Shell("ARGS= MAKEFLAGS=--dry-run") // this test is a part of it
+	p.Shell("ARGS= MAKEFLAGS=--dry-run") // dry run, because `make test` includes this test
 	testenv.Contains(t, p.Run("make test"), " test -json ", " ./...")
 }

@@ -12,14 +12,14 @@ import (
 	"holdfast.internal/jepsen/manual"
 )
 
-// recoveryServe starts member i of the page's cluster on a folder.
+// recoveryServe starts member i of the page's cluster on the given data directory.
 func recoveryServe(p *manual.Page, i int, data string) *manual.Server {
 	p.Shell(fmt.Sprintf("holdfast serve --node n%[1]d --data %[2]s --listen 10.0.0.%[1]d:4566 --admin 10.0.0.%[1]d:4567 "+
 		"--cluster n1=10.0.0.1:4568,n2=10.0.0.2:4568,n3=10.0.0.3:4568 --peer-ca ca.pem --peer-cert n%[1]d.pem --peer-key n%[1]d-key.pem", i, data))
 	return p.Server(fmt.Sprint("n", i))
 }
 
-// recoveryGet returns the answer to a GET, which must succeed.
+// recoveryGet returns the response body of a GET request, which must succeed.
 func recoveryGet(t *testing.T, target string) string {
 	t.Helper()
 	resp, err := http.Get(target)
@@ -32,7 +32,7 @@ func recoveryGet(t *testing.T, target string) string {
 	return string(response)
 }
 
-// recoverFromQuorumLoss runs that section of backup.md after the loss of two of three disks.
+// recoverFromQuorumLoss runs the quorum loss section of backup.md after two of three disks are lost.
 func recoverFromQuorumLoss(t *testing.T, p *manual.Page) {
 	p.Shell("rm -r /var/lib/holdfast; holdfast cert ca; for n in n1 n2 n3; do holdfast cert node $n; done")
 	var sent []string
@@ -58,7 +58,7 @@ func recoverFromQuorumLoss(t *testing.T, p *manual.Page) {
 	p.Run("--node n1")
 	send("n1", "alone")
 
-	// The old members come back, and elect a leader that looks for n1.
+	// The old members restart and elect a leader, which tries to contact n1.
 	old := []*manual.Server{recoveryServe(p, 2, "/mnt/old-n2"), recoveryServe(p, 3, "/mnt/old-n3")}
 	old[0].AwaitReady()
 	recoveryGet(t, old[0].API+"/000000000000/q?Action=PurgeQueue")

@@ -17,7 +17,7 @@ var (
 // secretMistakes returns the lines of a script that write a secret to a file that other users can read, or that
 // load a file of variables without exporting them.
 func secretMistakes(script string) (mistakes []string) {
-	private := false // by a umask that stays in effect
+	private := false // whether an earlier umask 077 is still in effect
 	for line := range strings.Lines(strings.ReplaceAll(script, "\\\n", "")) {
 		private = private || strings.HasPrefix(line, "umask 077")
 		secret := printsSecret.MatchString(line) && !strings.Contains(line, "--secret-file")

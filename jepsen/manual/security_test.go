@@ -23,7 +23,7 @@ func testAuthentication(t *testing.T, p *manual.Page) {
 	}
 	const root, app = "$root:$(cat root.secret)", "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY"
 	p.Run("--secret-file root.secret")
-	// A reader's shell does not export variables by default, as the test's shell does.
+	// Unlike the test's shell, a reader's shell does not export variables automatically.
 	created := p.Shell("umask 022; set +a\n" + p.Take("user add") + "printenv AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY")
 	testenv.Contains(t, created, "/000000000000/orders")
 	testenv.Contains(t, p.Shell("ls -l app.env"), "-rw-------")

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// serve starts a node on the default ports, with the queues.
+// serve starts a node on the default ports and creates the given queues.
 func serve(p *manual.Page, queues ...string) {
 	p.Shell("holdfast serve")
 	p.Server("n1").AwaitReady()
@@ -26,7 +26,7 @@ func serve(p *manual.Page, queues ...string) {
 	}
 }
 
-// call makes a request of the Query protocol, which must succeed. It is much quicker than the AWS CLI.
+// call sends a Query protocol request, which must succeed. It is much faster than the AWS CLI.
 func call(p *manual.Page, form string) string {
 	return p.Shell("curl -sS --fail-with-body --aws-sigv4 aws:amz:us-east-1:sqs --user any:any http://127.0.0.1:4566 -d 'Action=" + form + "'")
 }
@@ -38,7 +38,7 @@ func useAWS(t *testing.T, p *manual.Page) {
 	p.Shell("export AWS_ACCESS_KEY_ID=any AWS_SECRET_ACCESS_KEY=any AWS_DEFAULT_REGION=us-east-1")
 }
 
-// awaitOutput repeats a command until it succeeds and writes the text.
+// awaitOutput repeats a command until it succeeds and its output contains text.
 func awaitOutput(p *manual.Page, command, text string) {
 	p.Await(text+" from "+command, func() bool {
 		output, code := p.Try(command)
@@ -46,7 +46,7 @@ func awaitOutput(p *manual.Page, command, text string) {
 	})
 }
 
-// submatch returns what the group of a pattern matches in the text.
+// submatch returns the first capture group of pattern in text.
 func submatch(t *testing.T, pattern, text string) string {
 	t.Helper()
 	match := regexp.MustCompile(pattern).FindStringSubmatch(text)
@@ -56,8 +56,7 @@ func submatch(t *testing.T, pattern, text string) string {
 	return match[1]
 }
 
-// checkOut gives the page the real Makefile, and programs that are built already. It
-// returns the path of the broker's.
+// checkOut gives the page the real Makefile and prebuilt binaries. It returns the path of the broker binary.
 func checkOut(t *testing.T, p *manual.Page) (program string) {
 	t.Helper()
 	if said, err := exec.Command("go", "build", "-buildvcs=false", "-o", p.Path("bin/holdfast-trial"), "../trial").CombinedOutput(); err != nil {
@@ -78,8 +77,8 @@ func linkMakefile(t *testing.T, p *manual.Page) {
 	}
 }
 
-// checkGoTest stands in for a go test that would take minutes or change the checkout: the
-// package must have the test or benchmark, and the flags.
+// checkGoTest stubs out `go test` commands that would take minutes or change the checkout. The stub only checks that
+// the package has the named test or benchmark and the flags.
 func checkGoTest(t *testing.T, p *manual.Page) {
 	t.Helper()
 	p.StandIn("go", fmt.Sprintf(`test "$1" = test

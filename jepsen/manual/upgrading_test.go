@@ -16,7 +16,7 @@ import (
 	"holdfast.internal/jepsen/manual"
 )
 
-// serviceManager stands for ssh and systemctl. The nodes that it starts end with the block.
+// serviceManager is a shell stub for ssh and systemctl. The nodes that it starts exit when the code block ends.
 const serviceManager = `
 ssh() {
   test "${*:2}" = "systemctl restart holdfast"
@@ -49,7 +49,7 @@ func TestUpgrading(t *testing.T) {
 	testenv.Contains(t, p.Run("settings get"), "state-version-limit is "+p.Shell("holdfast settings get state-version"))
 	testenv.Contains(t, p.Run("limit 0"), "state-version-limit is 0")
 
-	// A program that does not serve costs one node, which the next roll brings back first.
+	// A binary that cannot serve takes down only one node, which the next rolling restart brings back first.
 	install(t, program, `[ "$1" != serve ] &&`)
 	said, code := p.Try("make rolling")
 	if code == 0 || !strings.Contains(said, "n1 exited") || strings.Contains(said, "n2 has stopped") {
@@ -59,13 +59,13 @@ func TestUpgrading(t *testing.T) {
 	testenv.Contains(t, p.Shell("make rolling"), "n1 is ready\n", "n3 has stopped\nn3 is ready\n")
 }
 
-// install puts the broker at path, behind a condition of the shell.
+// install writes a script at path that runs the broker if the shell condition holds.
 func install(t *testing.T, path, condition string) {
 	t.Helper()
 	testenv.Must(t, os.WriteFile(path, fmt.Appendf(nil, "#!/bin/sh\n%s exec %q \"$@\"\n", condition, broker(t)), 0o700))
 }
 
-// startTrial runs make cluster in the folder of the page. It returns the path of the broker.
+// startTrial runs `make cluster` in the page's directory. It returns the path of the broker binary.
 func startTrial(t *testing.T, p *manual.Page) (program string) {
 	t.Helper()
 	program = checkOut(t, p)
@@ -85,13 +85,13 @@ func startTrial(t *testing.T, p *manual.Page) (program string) {
 	return program
 }
 
-// trialPorts keeps parallel tests apart: ports look free until the nodes of their trial have started.
+// trialPorts keeps parallel tests from choosing the same ports, which look free until the nodes have started.
 var trialPorts = struct {
 	sync.Mutex
-	last int // that was given out
+	last int // last port allocated
 }{last: 20000 + rand.IntN(10000)}
 
-// freeTrialBase finds free ports for the nodes of a trial, below those that the kernel hands out.
+// freeTrialBase returns the base of a range of free ports for a local cluster, below the kernel's ephemeral range.
 func freeTrialBase(t *testing.T) int {
 	t.Helper()
 	const span = 23

@@ -13,8 +13,8 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// TestEachApplies fails when the lines that a mutant changes were changed, or what its head
-// names was renamed. Mend the patch then, and run make mutants ARGS=NN.
+// TestEachApplies fails if the lines that a mutant patches have changed, or if something named in its header was
+// renamed. If so, fix the patch and run `make mutants ARGS=NN`.
 func TestEachApplies(t *testing.T) {
 	mutants, err := load(".", nil)
 	if err != nil || len(mutants) == 0 {
@@ -62,7 +62,7 @@ func TestApply(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for source, want := range map[string]string{ // "" if it must be refused
+	for source, want := range map[string]string{ // want is "" if the patch must be rejected
 		"top\none\ncontext\none\nend\n":     "top\none\ncontext\ntwo\nend\n",
 		"top\ncontext\none more\n":          "",
 		"top\ncontext\none\ncontext\none\n": "",

@@ -9,9 +9,8 @@ import (
 	"testing"
 )
 
-// Of a package with a mutant in every kind of place, among them places inside each
-// other, every single mutant is there: switched on, it changes what the program
-// prints, and switched off nothing does.
+// The sample package has a mutation site of every kind, including nested sites. Each mutant must change the program's
+// output when enabled, and the output must be unchanged when none is enabled.
 func TestEveryMutantIsThere(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) {

@@ -18,7 +18,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-// symptom tells from outside whether a node suffers from a fault.
+// symptom reports whether a fault's effect on a node is visible from outside.
 type symptom func(context.Context, *fault.Node) bool
 
 func down(_ context.Context, n *fault.Node) bool { return !n.Running() }
@@ -52,7 +52,7 @@ func onAnyNode(c *Cluster, shows symptom) symptom {
 
 var unready = inStatus(func(s fault.Status) bool { return !s.Ready })
 
-// interrupt injects a fault for an hour, and ends the context as soon as the symptom shows.
+// interrupt injects a one-hour fault and cancels its context as soon as the symptom appears.
 func interrupt(t *testing.T, c *Cluster, name string, role Role, shows symptom) (hit *fault.Node) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)

@@ -11,7 +11,8 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// eachStep deals the whole catalogue once in each mode. HOLDFAST_OLD_BIN names a release to roll to.
+// eachStep runs every fault in the catalogue once in each mode. HOLDFAST_OLD_BIN names an old release for rolling
+// restarts.
 func eachStep(t *testing.T, seed uint64, play func(*testing.T, *Cluster, Step)) {
 	testenv.RequireLong(t)
 	plan, err := NewPlan(PlanOptions{Seed: seed, Faults: []string{"all"}, Length: time.Hour, Hold: 2 * time.Second})

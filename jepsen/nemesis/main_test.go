@@ -14,7 +14,7 @@ import (
 
 var programs string
 
-// build returns the broker. The long tier injects every fault, which needs failpoints.
+// build returns the broker binary. The long tests inject every fault, which needs failpoints.
 var build = sync.OnceValues(func() (string, error) {
 	if testenv.Long() {
 		return testenv.Broker(programs, "-tags", "failpoint")
@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// options are those of a cluster of which no node may end unexplained, and nothing may stay.
+// options returns cluster options that fail the test if a node exits unexpectedly or any resource is left behind.
 func options(t *testing.T, mode Mode) Options {
 	t.Helper()
 	if mode == Netns {
@@ -61,7 +61,7 @@ func start(t *testing.T, o Options) *Cluster {
 	return c
 }
 
-// expectNothingLeft looks for mounts and processes in dir, and for namespaces that are held open.
+// expectNothingLeft checks that no mount or process refers to dir, and that no namespace is still held open.
 func expectNothingLeft(t *testing.T, dir string) {
 	t.Helper()
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
@@ -83,7 +83,7 @@ func contains(file, text string) bool {
 	return strings.Contains(string(content), text)
 }
 
-// reasons says by fault why it cannot be injected.
+// reasons maps each fault name to the reason why the fault cannot be injected.
 func reasons(ctx context.Context, o Options) map[string]string {
 	found := map[string]string{}
 	for _, f := range Probe(ctx, o) {

@@ -82,7 +82,7 @@ func TestQuorumCheckFailsIfTheMajorityIsPartitioned(t *testing.T) {
 	}
 }
 
-// The ci profile has none of these faults, and TestEveryFault is in the long tier.
+// These faults need their own test: the ci profile omits them, and TestEveryFault runs only with the long tests.
 func TestQuorumAndRestoreFaultsPass(t *testing.T) {
 	testenv.RequireAll(t)
 	o := options(t, Loopback)

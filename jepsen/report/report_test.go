@@ -18,14 +18,14 @@ import (
 
 const second = time.Second
 
-// scene is all that a report is written from.
+// scene holds all the inputs for writing a report.
 type scene struct {
 	Report
 	operations []history.Operation
 	samples    []history.Sample
 }
 
-// add appends an operation. Unless it has an outcome, it is answered after 10 ms.
+// add appends an operation. If it has no outcome yet, it succeeds after 10 ms.
 func (s *scene) add(call time.Duration, o history.Operation) {
 	o.ID, o.Call = int64(len(s.operations)+1), call
 	if o.Outcome == "" {
@@ -39,7 +39,7 @@ func receive(node, message string, count int) history.Operation {
 	return history.Operation{Kind: history.Receive, Node: node, Queue: "q", Visibility: 9 * second, Messages: []history.Delivery{d}}
 }
 
-// brokenVisibility is a run in which n2 hands out a message in flight, after a kill of n1.
+// brokenVisibility returns a run in which n2 redelivers an in-flight message after n1 is killed.
 func brokenVisibility() *scene {
 	s := &scene{Report: Report{
 		Verdict: Violation, Seed: 7, Operations: 1234, LeaderChanges: 1, Faults: map[string]int{"kill": 1},
@@ -79,7 +79,7 @@ func (s *scene) write(t *testing.T) (text, page string) {
 	return plain.String(), html.String()
 }
 
-// inOrder requires parts in a text, and returns what follows the last.
+// inOrder checks that text contains the parts in order, and returns the text after the last part.
 func inOrder(t *testing.T, text string, parts ...string) string {
 	t.Helper()
 	for _, part := range parts {

@@ -13,7 +13,7 @@ func TestCheck(t *testing.T) {
 	for _, test := range []struct {
 		name  string
 		trial trial
-		want  string // in the error; none if empty
+		want  string // substring of the error; empty if no error is expected
 	}{
 		{"standard", trial{listen: here, adminListen: here, base: 4570}, ""},
 		{"other loopback addresses", trial{listen: "localhost:1", adminListen: "[::1]:1"}, ""},
@@ -34,8 +34,8 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// TestReason: the last line of a node that ended itself is told, not that of an earlier
-// run, and none of one that was killed.
+// The exit reason is the last log line of a node that exited by itself. It never comes from an earlier run, and a
+// killed node has none.
 func TestReason(t *testing.T) {
 	tr := &trial{data: t.TempDir()}
 	const before = "an earlier run\n"
@@ -49,7 +49,7 @@ func TestReason(t *testing.T) {
 			t.Fatal(err)
 		}
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", test.script)
-		_ = cmd.Run() // how it ended is in ProcessState
+		_ = cmd.Run() // the exit status is in ProcessState
 		if got := tr.reason(1, cmd.ProcessState, int64(len(before))); got != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}

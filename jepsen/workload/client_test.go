@@ -17,8 +17,7 @@ import (
 
 var queue = workload.Queue{Name: "q", URL: "http://h/0/q"}
 
-// responding returns a client of a server that answers every call alike, and what
-// the calls asked.
+// responding returns a client whose server sends the same response to every call, and the list of requests received.
 func responding(t *testing.T, status int, header http.Header, body string) (*workload.Client, *[]string) {
 	t.Helper()
 	var asked []string
@@ -63,7 +62,7 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
-// Only a call that reached no connection certainly did nothing.
+// A call is known to have had no effect only if it never got a connection.
 func TestOutcomesWithoutResponse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -76,7 +75,7 @@ func TestOutcomesWithoutResponse(t *testing.T) {
 				return
 			}
 			conn.Read(make([]byte, 1024))
-			conn.Close() // the request arrived
+			conn.Close() // close without responding, after the request has arrived
 		}
 	}()
 	c := &workload.Client{Endpoint: "http://" + l.Addr().String(), Recorder: history.NewRecorder(io.Discard)}

@@ -25,7 +25,7 @@ func testEndpoint(t *testing.T, seed uint64) *endpoint {
 	return e
 }
 
-// postTo returns the status of the answer to one attempt; 0 if there was none.
+// postTo makes one delivery attempt and returns the HTTP status, or 0 if there was no response.
 func postTo(t *testing.T, e *endpoint, topic string, counter int) int {
 	t.Helper()
 	body := history.Body(history.Name{Run: "run", Counter: counter}, 50)

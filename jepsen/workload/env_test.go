@@ -15,7 +15,7 @@ import (
 	"holdfast.internal/jepsen/workload"
 )
 
-// hastyTransport answers before it has read a request, and keeps it. Node n1 fails.
+// hastyTransport responds without reading the request, and stores it in last. Requests to node n1 fail.
 type hastyTransport struct{ last *http.Request }
 
 func (h *hastyTransport) RoundTrip(r *http.Request) (*http.Response, error) {

@@ -25,8 +25,8 @@ func (w stallingWriter) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// The checker expects the first occurrence of every schedule with the outcome OK. A broker skips
-// that of a recurring schedule whose StartDate has passed.
+// The checker expects a first occurrence from every schedule created with outcome OK. However, the broker skips the
+// first occurrence of a recurring schedule whose StartDate has already passed.
 func TestStalledClientExpectsNoOccurrenceBeforeCreation(t *testing.T) {
 	for stall, wantRecurring := range map[time.Duration]history.Outcome{time.Second: history.OK, recurringLead: history.Info} {
 		synctest.Test(t, func(t *testing.T) {

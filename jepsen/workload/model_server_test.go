@@ -13,17 +13,17 @@ import (
 	"time"
 )
 
-// modelServer is the transport to the model. While it is unreliable it loses requests and
-// answers, and carries out requests long after their clients have given up.
+// modelServer is an HTTP transport backed by the model. While unreliable is set, it drops requests and responses, and
+// executes some requests long after their clients have timed out.
 type modelServer struct {
-	lag        time.Duration // of a request and of an answer, at most
+	lag        time.Duration // maximum delay of a request or response
 	unreliable atomic.Bool
 	late       sync.WaitGroup
 
 	mu     sync.Mutex
 	model  model
 	random *rand.Rand
-	said   map[string]output // by the node that is stale
+	said   map[string]output // cached responses that the stale node repeats
 }
 
 func (s *modelServer) within(d time.Duration) time.Duration {

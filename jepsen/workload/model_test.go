@@ -13,16 +13,16 @@ import (
 	"time"
 )
 
-// The reference model is SQS written down as plainly as can be, with lists that are
-// searched from end to end. It shares no code with the product or with the checks.
+// The reference model is the simplest possible implementation of SQS, using linear searches over lists. It shares no
+// code with the broker or the checker.
 
 const (
-	modelWindow    = 10 * time.Second // of deduplication
+	modelWindow    = 10 * time.Second // deduplication window
 	modelPurgeWait = 3 * time.Second
-	modelLimit     = 40 // of messages in flight
+	modelLimit     = 40 // maximum number of messages in flight
 )
 
-// flaw is one way in which the model is wrong; "" for none.
+// flaw is a bug injected into the model, or "" for none.
 type flaw string
 
 const (
@@ -71,24 +71,24 @@ type input struct {
 	node string
 }
 
-// output is an answer; a refusal has its code as "__type".
+// output is a response. An error response has its code under "__type".
 type output map[string]any
 
 func refusal(code string) output { return output{"__type": code} }
 
 type model struct {
 	flaw   flaw
-	queues map[string]*modelQueue // by name, which is the ARN too
+	queues map[string]*modelQueue // keyed by name, which also serves as the ARN
 	serial int
 }
 
 type modelQueue struct {
 	attributes, tags map[string]string
 	messages         []*modelMessage
-	known            map[string]modelMessage // by deduplication id
+	known            map[string]modelMessage // keyed by deduplication ID
 	sequence         int
 	purged           time.Time
-	task             *modelQueue // the destination of the one that runs
+	task             *modelQueue // destination of the running move task, or nil
 }
 
 type modelMessage struct {
@@ -96,7 +96,7 @@ type modelMessage struct {
 	sequence               int
 	sent, due              time.Time
 	count                  int
-	handles                []string // issued by this queue
+	handles                []string // receipt handles issued by this queue
 }
 
 func (m *modelMessage) hidden() bool { return m.due.After(time.Now()) }
@@ -280,7 +280,7 @@ func (b *model) receive(q *modelQueue, in input) output {
 	return output{"Messages": messages}
 }
 
-// bury makes a dead letter of a message that was received too often, and reports whether it has.
+// bury moves m to the dead-letter queue if it was received too often, and reports whether it did.
 func (b *model) bury(q *modelQueue, m *modelMessage) bool {
 	var policy struct {
 		DeadLetterTargetArn string
@@ -357,7 +357,7 @@ func (b *model) runTasks() {
 	}
 }
 
-// restart leaves what the flaw leaves.
+// restart simulates a restart, corrupting the state according to b.flaw.
 func (b *model) restart() {
 	for name, q := range b.queues {
 		switch b.flaw {

@@ -20,7 +20,7 @@ func workloadsOfQueues() []workload.Workload {
 	return slices.DeleteFunc(workload.Catalogue(), func(w workload.Workload) bool { return w.Topics || w.Admin || w.Events })
 }
 
-// modelRun is what a run against the model leaves.
+// modelRun is the result of running workloads against the model.
 type modelRun struct {
 	operations []history.Operation
 	halfway    []history.Operation
@@ -100,7 +100,7 @@ func TestTheModelIsNeverAccused(t *testing.T) {
 func TestMixedWorkloadsCoverWhatTheyAskFor(t *testing.T) {
 	covered := checker.Counters{}
 	var missed []checker.Minimum
-	for seed := range uint64(3) { // a minute in all
+	for seed := range uint64(3) { // one minute of virtual time in total
 		run := runOnModel(t, seed, "", workloadsOfQueues()...)
 		report := run.check()
 		if len(report.Violations) > 0 {
@@ -150,7 +150,7 @@ func TestFlawsOfTheModelAreFound(t *testing.T) {
 	} {
 		t.Run(string(test.flaw), func(t *testing.T) {
 			chosen := slices.DeleteFunc(workloadsOfQueues(), func(w workload.Workload) bool { return w.Name != test.workload })
-			for seed := range uint64(9) { // three minutes in all
+			for seed := range uint64(9) { // three minutes of virtual time in total
 				for _, v := range runOnModel(t, seed, test.flaw, chosen...).check().Violations {
 					if v.Property == test.want && v.Node != "" && v.Time > 0 && len(v.Operations) > 0 {
 						t.Logf("seed %d: %s", seed, v.Text)

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// unpack returns the contents of a tarball by name.
+// unpack returns the contents of a tarball, keyed by file name.
 func unpack(t *testing.T, tarball file) map[string]string {
 	t.Helper()
 	plain, err := gzip.NewReader(bytes.NewReader(tarball.data))

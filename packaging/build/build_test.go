@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// directory returns a folder with the given texts.
+// directory returns a temporary directory that holds the given files, keyed by name.
 func directory(t *testing.T, texts map[string]string) string {
 	t.Helper()
 	dir, files := t.TempDir(), tree{}

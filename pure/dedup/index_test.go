@@ -9,9 +9,8 @@ import (
 	"holdfast.internal/pure/clustertime"
 )
 
-// TestDedupIndex sets and removes keys, at random and in bursts, beside a map,
-// and looks at the form of the index. Its keys are even, or share their first
-// bits as an attacker would have them.
+// TestDedupIndex sets and removes keys, randomly and in bursts, compares the index with a map, and checks its
+// structure. Keys are either uniformly distributed or share their leading bits, as an attacker would choose.
 func TestDedupIndex(t *testing.T) {
 	for _, test := range []struct {
 		name string
@@ -30,7 +29,7 @@ func TestDedupIndex(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(1, 2))
 			var x index
-			var keys []Key // by reference
+			var keys []Key // indexed by ref
 			of := func(ref uint32) *Key { return &keys[ref] }
 			want := map[Key]uint32{}
 			var live []uint32
@@ -63,13 +62,12 @@ func TestDedupIndex(t *testing.T) {
 	}
 }
 
-// TestDedupBucketsOfTwoDepths lets one half of the directory be a single bucket and
-// the other be two. When the single one is nearly empty there is none to join it
-// with, on whichever side it is.
+// One half of the hash directory is a single bucket, and the other half is two. When the single bucket is nearly empty,
+// it has no sibling of the same depth to merge with, whichever half it is in.
 func TestDedupBucketsOfTwoDepths(t *testing.T) {
 	for _, wide := range []uint64{0, 1} {
 		var x index
-		var keys []Key // by reference
+		var keys []Key // indexed by ref
 		of := func(ref uint32) *Key { return &keys[ref] }
 		want := map[Key]uint32{}
 		r := rand.New(rand.NewPCG(wide, 0))
@@ -128,7 +126,7 @@ func checkIndex(t *testing.T, x *index, want map[Key]uint32, keys []Key) {
 	}
 }
 
-// TestDedupPageNumbers lets the numbers of pages begin anew.
+// TestDedupPageNumbers checks that page numbers can wrap around.
 func TestDedupPageNumbers(t *testing.T) {
 	var d Set
 	now, sequence := clustertime.Time(1), uint64(1)
@@ -157,7 +155,7 @@ func TestDedupPageNumbers(t *testing.T) {
 	if o, ok := d.Find(Key{byte(sequence - 1), byte((sequence - 1) >> 8), byte((sequence - 1) >> 16), 15: byte(sequence - 1)}, now, time.Hour); !ok || o.Sequence != sequence-1 {
 		t.Errorf("the last one: got %+v %t", o, ok)
 	}
-	// What is far from the first entry of a page begins another.
+	// An entry whose sequence is too far from the page's first entry starts a new page.
 	pages := len(d.pages)
 	sequence += 1 << 33
 	add(1)

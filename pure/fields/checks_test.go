@@ -7,7 +7,7 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Whatever is written, only what is within its bounds is read.
+// Any value can be written, but reading accepts only values within the field's bounds.
 func TestBounds(t *testing.T) {
 	for name, test := range map[string]struct {
 		walk        func(f *fields.Walk, v int64) int64

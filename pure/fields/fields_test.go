@@ -8,7 +8,7 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// TestFieldsRefuse reads what no writer writes.
+// TestFieldsRefuse checks that reading rejects encodings that no writer produces.
 func TestFieldsRefuse(t *testing.T) {
 	long := bytes.Repeat([]byte{0xff}, 11)
 	cases := []struct {

@@ -21,7 +21,7 @@ func TestOrder(t *testing.T) {
 		s.Note(&items[i], at)
 	}
 	s.Note(&items[3], 15)
-	s.Note(&items[1], 50) // the earlier note stays
+	s.Note(&items[1], 50) // the item keeps its earlier time
 	s.Remove(&items[4])
 	s.Remove(&items[5])
 	var got [][2]int

@@ -11,7 +11,7 @@ func TestTableComparesCompletedRounds(t *testing.T) {
 		build.add("send", "µs", value)
 		older.add("send", "µs", 2*value)
 	}
-	control.add("send", "µs", 10) // the run was interrupted
+	control.add("send", "µs", 10) // only one sample, as if the run had been interrupted
 	build.add("cycle", "bytes", 1234.4)
 	const want = `| workload | measurement | build | older | control | build ÷ older | build ÷ control |
 |---|---|--:|--:|--:|--:|--:|

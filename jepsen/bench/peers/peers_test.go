@@ -31,7 +31,7 @@ func contains(t *testing.T, text string, parts ...string) {
 
 var other = broker{id: "other", name: "A & B"}
 
-// second returns a turn of one second.
+// second returns the sample of a one-second measurement.
 func second(round, messages int, busy float64, p99 time.Duration) sample {
 	return sample{
 		Result: turn.Result{Usage: turn.Usage{Elapsed: time.Second, Busy: busy, Own: time.Second / 10}, Messages: messages, P50: p99 / 2, P99: p99},

@@ -17,11 +17,11 @@ import (
 
 // fakeBroker pushes messages to one consumer, in virtual time.
 type fakeBroker struct {
-	commit  time.Duration              // before a batch is delivered and confirmed
-	ack     time.Duration              // that acknowledging a batch takes
-	observe func(first int) error      // is called before each commit
-	deliver func(body []byte) [][]byte // turns message 41 into its deliveries
-	pause   time.Duration              // before the consumer starts
+	commit  time.Duration              // delay before a batch is delivered and confirmed
+	ack     time.Duration              // time taken to acknowledge a batch
+	observe func(first int) error      // called before each commit
+	deliver func(body []byte) [][]byte // returns the bodies to deliver in place of message 41
+	pause   time.Duration              // delay before the consumer starts
 	sent    atomic.Int64
 }
 
@@ -103,9 +103,9 @@ func TestFailedSendFailsTheTurn(t *testing.T) {
 
 func TestLatencyCountsFromTheDueTime(t *testing.T) {
 	const ms = time.Millisecond
-	// 1,000 batches count, 10 ms apart. The p99 is the tenth slowest: the ninth after one that stalls.
+	// The run measures 1,000 batches, 10 ms apart. The p99 is the tenth slowest: the ninth batch after the stalled one.
 	for name, test := range map[string]struct {
-		first      int // of the batch that stalls
+		first      int // first message ID of the batch that stalls
 		stall, p99 time.Duration
 	}{
 		"in the warm-up":             {100, 500 * ms, 2 * ms},

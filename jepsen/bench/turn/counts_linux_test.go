@@ -16,9 +16,9 @@ import (
 	"holdfast.internal/jepsen/bench"
 )
 
-// The test process stands in for two nodes, so each of its calls counts twice.
+// The test process stands in for two nodes, so each of its system calls counts twice.
 func TestCountsSumOverNodesAndExcludeWarmUp(t *testing.T) {
-	const calls, sleeps, bytes = 10_000, 10, 1000 // of a step
+	const calls, sleeps, bytes = 10_000, 10, 1000 // per step
 	var allocated atomic.Int64
 	admin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, "# TYPE go_memstats_alloc_bytes_total counter\ngo_memstats_alloc_bytes_total %e\n", float64(allocated.Load()))

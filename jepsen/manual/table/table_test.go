@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// complaints is a test that notes its errors instead of failing.
+// complaints wraps testing.T to record errors instead of failing the test.
 type complaints struct {
 	*testing.T
 	text string

@@ -13,7 +13,7 @@ import (
 	"holdfast.internal/jepsen/manual/table"
 )
 
-// options are the values that need no other operator in the cluster.
+// options sets the optional chart values that need no Kubernetes operator to be installed.
 const options = "masterKeySecret=master,encrypt=true,apiTLS.secretName=api,adminTLS.secretName=admin,storage.className=fast,nodeSelector.disk=ssd,tolerations[0].operator=Exists," +
 	"ingress.host=sqs.example.org,ingress.className=edge,ingress.tlsSecretName=edge,image.pullSecrets[0].name=pull," +
 	"extraVolumes[0].name=more,extraVolumes[0].secret.secretName=more,extraVolumeMounts[0].name=more,extraVolumeMounts[0].mountPath=/more," +
@@ -51,7 +51,7 @@ func TestRefusedValues(t *testing.T) {
 	}
 }
 
-// TestObjects checks what processes on one machine cannot show.
+// TestObjects checks the rendered Kubernetes objects for settings that local processes cannot exercise.
 func TestObjects(t *testing.T) {
 	all := render(t, options+",rootKeySecret=root,peerTLS.certManager=true,podMonitor.enabled=true,podMonitor.tokenSecret=token,podMonitor.labels.team=a",
 		"--set-file", "rules=../../prometheus/rules.yaml")
@@ -126,7 +126,7 @@ func TestDocsValues(t *testing.T) {
 	table.Check(t, "../../../docs/containers.md", "values", rows)
 }
 
-// valueRows has a row for each key with a comment, and looks into the others.
+// valueRows returns a table row for each commented key of values.yaml, and recurses into keys without a comment.
 func valueRows(t *testing.T, prefix string, mapping *yaml.Node) (rows [][]string) {
 	if mapping.Kind != yaml.MappingNode || len(mapping.Content) == 0 {
 		t.Fatalf("values.yaml has no comment on %s", prefix)

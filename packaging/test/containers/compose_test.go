@@ -18,7 +18,7 @@ func TestCompose(t *testing.T) {
 		return
 	}
 	p := h.openPage(composePart)
-	// What needs an engine only has its flags checked.
+	// Commands that need a container engine only have their flags checked.
 	p.StandIn("docker", fmt.Sprintf(`[[ $1 == compose ]]
 case $2 in
 exec) name=$3; shift 3; %s ;;
@@ -38,7 +38,7 @@ DOCKER_HOST=unix://$HOME/no-engine exec %q --file %q "${@:2}"`,
 			testenv.Contains(t, port.text("host_ip"), "127.0.0.1")
 		}
 		env := service.at("environment").fields()
-		env["HOLDFAST_ADMIN"] = h.addresses[name] + ":4567" // here they share 127.0.0.1
+		env["HOLDFAST_ADMIN"] = h.addresses[name] + ":4567" // in this test all containers share one 127.0.0.1
 		h.run(name, []string{"serve"}, env, map[string]string{
 			service.text("volumes 0 target"): filepath.Join(h.dir, service.text("volumes 0 source")),
 			service.text("configs 0 target"): project.text("configs " + service.text("configs 0 source") + " file"),

@@ -27,7 +27,7 @@ type controlPlane struct {
 	*host
 	kubeconfig string
 	client     *http.Client
-	pods       map[string]*process // by uid
+	pods       map[string]*process // keyed by pod UID
 }
 
 func startControlPlane(h *host, p *manual.Page) *controlPlane {
@@ -72,7 +72,7 @@ func (c *controlPlane) call(method, path, patch string) (response object, ok boo
 	return response, resp.StatusCode == http.StatusOK
 }
 
-// startKubelet runs the pods of the default namespace, and reports on them, until stop is called.
+// startKubelet runs the pods of the default namespace and reports their status, until stop is called.
 func (c *controlPlane) startKubelet() (stop func()) {
 	var loop sync.WaitGroup
 	stopped := make(chan struct{})

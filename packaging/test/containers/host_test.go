@@ -22,20 +22,20 @@ import (
 const (
 	timeout = 3 * time.Minute
 
-	// outerMounts is the variable by which a test knows that it has left that namespace.
+	// outerMounts is the environment variable that gives an isolated test the mount namespace of its parent process.
 	outerMounts = "TEST_OUTER_MOUNTS"
 )
 
-// host runs containers.
+// host simulates containers with local processes.
 type host struct {
 	t         *testing.T
 	binary    string
 	dir       string
-	addresses map[string]string // by the name of the container
+	addresses map[string]string // IP addresses, keyed by container name
 }
 
-// isolate runs the test again with mounts and a network of its own, where it gets a host.
-// Outside it returns nil, having fetched the programs.
+// isolate reruns the test in new mount and network namespaces, and returns a host in that rerun. In the original
+// process it fetches the binaries, waits for the rerun and returns nil.
 func isolate(t *testing.T, binaries ...string) *host {
 	testenv.RequireAll(t)
 	mounts, err := os.Readlink("/proc/self/ns/mnt")
@@ -75,7 +75,7 @@ func newHost(t *testing.T) *host {
 	return h
 }
 
-// write writes a file in the host's folder, and returns its path.
+// write writes a file in the host's directory and returns its path.
 func (h *host) write(name, text string) string {
 	path := filepath.Join(h.dir, name)
 	testenv.Must(h.t, os.MkdirAll(filepath.Dir(path), 0o700))
@@ -93,7 +93,7 @@ func (h *host) assign(network int, domain string, names ...string) {
 	h.write("hosts", strings.Join(lines, ""))
 }
 
-// run starts a container. mounts has folders of the host by their paths in the container.
+// run starts a container. mounts maps paths in the container to host directories.
 func (h *host) run(name string, args []string, env, mounts map[string]string) *process {
 	variables := []string{"HOLDFAST_DISK_RESERVE=1MiB"}
 	for key, value := range env {
@@ -119,7 +119,7 @@ func (h *host) mounted(path string, mounts map[string]string) string {
 	return ""
 }
 
-// execScript is bash that runs "$@", which must be holdfast, in the container $name.
+// execScript returns a bash script that runs "$@", which must be a holdfast command, in the container $name.
 func (h *host) execScript() string {
 	return fmt.Sprintf(`[[ $1 == holdfast ]] && mapfile -t env < %q/"$name.env" && exec env -i "${env[@]}" %q "${@:2}"; exit 127`, h.dir, h.binary)
 }
@@ -137,7 +137,7 @@ type process struct {
 	ended chan struct{}
 }
 
-// start starts a process that ends with the test at the latest.
+// start starts a process that is killed when the test ends.
 func (h *host) start(name string, env []string, executable string, args ...string) *process {
 	log, err := os.CreateTemp(h.dir, "log-")
 	testenv.Must(h.t, err)

@@ -43,7 +43,8 @@ kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restri
 	testenv.Contains(t, p.Run("replicas=3"), "data-holdfast-4 is kept")
 	h.awaitVoters(podNames[:3])
 	p.Run("delete pvc")
-	// Without a real kubelet, kubectl returns while the old node is still draining, and replacing that one does nothing.
+	// Without a real kubelet, kubectl returns while the old node is still draining. Replacing the member at that point
+	// would have no effect.
 	await(t, "the empty node", func() bool {
 		status, _ := h.exec("holdfast-2", "holdfast", "status", "--json")
 		return strings.Contains(status, "holdfast member replace")
@@ -56,7 +57,7 @@ kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restri
 	p.Shell(upgrade + "1")
 	h.awaitVoters(podNames[:1])
 
-	// The old volumes keep the cluster from growing, and the Job that tries keeps it from shrinking.
+	// The leftover volumes block scaling up, and the Job that keeps trying then blocks scaling down.
 	p.Shell(upgrade + "3")
 	refusal, _ := p.Try(upgrade + "1")
 	testenv.Contains(t, refusal, "may still add a member")

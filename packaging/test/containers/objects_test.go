@@ -22,10 +22,10 @@ const (
 	secure = "rootKeySecret=holdfast-root,peerTLS.secretName=holdfast-peer"
 )
 
-// object is a document of YAML or JSON, or a part of one.
+// object is a YAML or JSON document, or a value within it.
 type object struct{ value any }
 
-// at follows keys and indexes, which blanks divide. What is not there is nil.
+// at returns the value at a space-separated path of keys and indexes. A missing value is nil.
 func (o object) at(path string) object {
 	for key := range strings.FieldsSeq(path) {
 		if i, err := strconv.Atoi(key); err == nil && i < len(o.list()) {
@@ -69,7 +69,7 @@ func (o object) fields() map[string]string {
 	return fields
 }
 
-// objects are those of Kubernetes, by KIND/NAME.
+// objects holds Kubernetes objects, keyed by KIND/NAME.
 type objects map[string]object
 
 func helm(t *testing.T, args ...string) (string, error) {

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/jepsen/manual"
 )
 
-// The two parts of the manual's page, which have a test each.
+// The two parts of docs/containers.md. Each has its own test.
 const (
 	composePart = iota
 	kubernetesPart

@@ -20,7 +20,7 @@ const domain = ".holdfast-peers.default.svc"
 
 var podNames = []string{"holdfast-0", "holdfast-1", "holdfast-2", "holdfast-3", "holdfast-4"}
 
-// runPod starts the container of a pod. data is the folder of its volume claim.
+// runPod starts the container of a pod. data is the directory that backs its volume claim.
 func (h *host) runPod(name string, spec object, all objects, data string) *process {
 	container := spec.at("containers 0")
 	env := map[string]string{}
@@ -74,7 +74,7 @@ func (h *host) isReady(name string) bool {
 	return response.StatusCode == http.StatusOK
 }
 
-// awaitVoters waits until the containers are ready, and are all the members that the first knows.
+// awaitVoters waits until the named containers are ready and the first lists exactly them as voters.
 func (h *host) awaitVoters(names []string) {
 	h.t.Helper()
 	for _, name := range names {

@@ -30,7 +30,7 @@ func TestPodsFormAClusterAndMove(t *testing.T) {
 	r.scale(3)
 	r.expectCluster(3)
 
-	// The pod that is to stay is down, so the others must.
+	// The pod that would remain is down, so scaling down must not remove the others.
 	r.pods["holdfast-0"].stop()
 	delete(r.pods, "holdfast-0")
 	r.render(1, "--is-upgrade")
@@ -49,7 +49,7 @@ func TestReplicasChange(t *testing.T) {
 		return
 	}
 	r := install(h, 1, secure+",adminTLS.secretName=admin,encrypt=true")
-	r.scale(2) // behind the back of Helm
+	r.scale(2) // scale directly, bypassing Helm
 	await(t, "the second pod to wait", func() bool { return strings.Contains(r.pods["holdfast-1"].output(), "has no member holdfast-1") })
 	for _, replicas := range []int{3, 5, 3, 1} {
 		r.upgrade(replicas)
@@ -64,7 +64,7 @@ func TestEncryptReplacesAPlainVolume(t *testing.T) {
 	if h == nil {
 		return
 	}
-	const last = "holdfast-2" // with which a rollout begins
+	const last = "holdfast-2" // a rollout starts with the last pod
 	r := install(h, 3, secure)
 	r.render(3, "--is-upgrade", "--set", "encrypt=true")
 	recreate := func(awaited string) {
@@ -87,7 +87,7 @@ func TestEncryptReplacesAPlainVolume(t *testing.T) {
 
 var rootKey = sigv4.Credentials{ID: "ROOT", Secret: "the-secret-of-the-test"}
 
-// release does with the rendered chart what Helm and the controllers would.
+// release applies the rendered chart as Helm and the Kubernetes controllers would.
 type release struct {
 	*host
 	values           string
@@ -160,7 +160,7 @@ func (r *release) scale(replicas int) {
 	stops.Wait()
 }
 
-// startJob starts a pod of the Job whose name begins so; nil if there is none.
+// startJob starts a pod for the Job whose name has the given prefix. It returns nil if there is no such Job.
 func (r *release) startJob(prefix string) *process {
 	for name, job := range r.objects {
 		if strings.HasPrefix(name, "Job/"+prefix) {
@@ -170,7 +170,8 @@ func (r *release) startJob(prefix string) *process {
 	return nil
 }
 
-// completeJob tries again as Kubernetes does: on a busy machine, members may miss a roll call.
+// completeJob retries a Job until it succeeds, as Kubernetes does. On a busy machine, members may fail to respond in
+// time.
 func (r *release) completeJob(prefix string) {
 	await(r.t, prefix+" to succeed", func() bool {
 		pod := r.startJob(prefix)
@@ -182,7 +183,7 @@ func (r *release) completeJob(prefix string) {
 	})
 }
 
-// expectCluster checks that the first pods are the voters, and that each hands out the message.
+// expectCluster checks that the first replicas pods are the voters, and that each delivers the stored message.
 func (r *release) expectCluster(replicas int) {
 	r.awaitVoters(podNames[:replicas])
 	for _, name := range podNames[:replicas] {
@@ -190,7 +191,7 @@ func (r *release) expectCluster(replicas int) {
 	}
 }
 
-// ask sends a request about the queue, again after errors of the server as an SDK does.
+// ask sends a request for the queue, and retries on server errors as an SDK does.
 func (r *release) ask(pod string, key sigv4.Credentials, action, want string) {
 	var response []byte
 	endpoint := "http://" + r.addresses[pod] + ":4566/"

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// unpack returns the folder that comes out of an archive.
+// unpack extracts the release archive for an architecture and returns its directory.
 func unpack(t *testing.T, architecture string) string {
 	t.Helper()
 	dir, name := t.TempDir(), "holdfast-1.2.3-linux-"+architecture
@@ -54,7 +54,7 @@ func TestArchiveHolds(t *testing.T) {
 }
 
 func TestOtherArchitecture(t *testing.T) {
-	testenv.RequireLong(t) // compiles for minutes
+	testenv.RequireLong(t) // cross-compiling takes minutes
 	t.Parallel()
 	other := map[string]string{"amd64": "arm64", "arm64": "amd64"}[runtime.GOARCH]
 	testenv.Contains(t, bash(t, unpack(t, other), `"$1" holdfast version`, tool.Path(t, "qemu-"+unameOf[other])), "holdfast 1.2.3\n")

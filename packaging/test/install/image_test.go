@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/internal/testutil/testenv"
 )
 
-// imageConfig is what an engine reads.
+// imageConfig holds the fields of an image configuration that a container engine reads.
 type imageConfig struct {
 	Architecture string
 	RootFS       struct {
@@ -29,7 +29,7 @@ type imageConfig struct {
 	}
 }
 
-// pull copies an image, by which skopeo verifies its digests, and unpacks it into root/.
+// pull copies an image with skopeo, which verifies its digests, and unpacks it into root/.
 func (m *machine) pull(source, architecture string) imageConfig {
 	m.t.Helper()
 	m.run(`rm -rf image root; skopeo --insecure-policy --override-arch "$2" copy "$1" dir:image`, source, architecture)
@@ -77,7 +77,7 @@ func TestImageGoesThroughARegistry(t *testing.T) {
 	}
 }
 
-// dockerBlock finds what a chroot needs to do as the manual's docker commands would.
+// dockerBlock extracts the arguments of the manual's docker commands, so that a chroot can emulate them.
 var dockerBlock = regexp.MustCompile(`^docker load -i (\S+)\ndocker run -d --name \w+ -p \S+:(\d+) -v \w+:(\S+) -e (\S+) (\S+)\n$`)
 
 func TestImageRuns(t *testing.T) {

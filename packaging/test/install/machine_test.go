@@ -21,21 +21,21 @@ import (
 // timeout is how long a script may take at low priority on a busy machine.
 const timeout = 10 * time.Minute
 
-// prelude opens each script. `await PID URL` waits for a server, as long as that runs.
+// prelude starts every script. `await PID URL` waits until URL responds, and fails if process PID exits.
 const prelude = `
 trap 'echo "failed: $BASH_COMMAND" >&2' ERR
 await() { until curl -sf -o /dev/null "$2"; do kill -0 "$1" || return; sleep 0.1; done; }
 `
 
-// machine is a copy-on-write view of this one, with its own processes and no network
-// but its own loopback. Its scripts start in a folder that has dist/.
+// machine is a copy-on-write sandbox of the host, with its own processes and only a loopback network. Its scripts start
+// in a directory that contains dist/.
 type machine struct {
 	t           *testing.T
 	pid         int
 	environment []string
 }
 
-// newMachine starts a machine that has the given tools, and ends with the test.
+// newMachine starts a sandbox with the given tools. It is stopped when the test ends.
 func newMachine(t *testing.T, tools ...string) *machine {
 	t.Helper()
 	packages := dist(t)
@@ -59,7 +59,7 @@ func newMachine(t *testing.T, tools ...string) *machine {
 	return m
 }
 
-// boot returns the first process of new namespaces.
+// boot creates new namespaces and returns the PID of their init process.
 func boot(t *testing.T, directories ...string) (pid int) {
 	t.Helper()
 	var complaints strings.Builder
@@ -67,7 +67,7 @@ func boot(t *testing.T, directories ...string) (pid int) {
 	command.Stderr = &complaints
 	// With Unshareflags, unlike Cloneflags, Go makes all mounts private.
 	command.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID | syscall.CLONE_NEWNET, Unshareflags: syscall.CLONE_NEWNS}
-	_, err := command.StdinPipe() // closes even if this process is killed
+	_, err := command.StdinPipe() // the pipe closes even if this process is killed
 	testenv.Must(t, err)
 	stdout, err := command.StdoutPipe()
 	testenv.Must(t, err)
@@ -81,7 +81,7 @@ func boot(t *testing.T, directories ...string) (pid int) {
 	return command.Process.Pid
 }
 
-// try returns the output of a script. What that leaves running must write elsewhere.
+// try runs a script and returns its output. Any background process that it starts must redirect its own output.
 func (m *machine) try(script string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(m.t.Context(), timeout)
 	defer cancel()
@@ -94,7 +94,7 @@ func (m *machine) try(script string, args ...string) (string, error) {
 	return string(output), err
 }
 
-// run is try for a script that must succeed.
+// run is like try, but fails the test if the script fails.
 func (m *machine) run(script string, args ...string) string {
 	m.t.Helper()
 	output, err := m.try(script, args...)
@@ -104,13 +104,13 @@ func (m *machine) run(script string, args ...string) string {
 	return output
 }
 
-// provide puts a program of packaging/tools on the PATH.
+// provide puts an executable from packaging/tools on the PATH.
 func (m *machine) provide(executable string) {
 	m.t.Helper()
 	m.run(`ln -s "$1" bin/`, tool.Path(m.t, executable))
 }
 
-// serve starts a script whose last command is a node, and waits until that is ready.
+// serve runs a script whose last command starts a node, and waits until the node is ready.
 func (m *machine) serve(script string) {
 	m.t.Helper()
 	m.run(`

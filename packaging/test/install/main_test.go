@@ -17,12 +17,12 @@ import (
 )
 
 var (
-	// shared holds the repository and the packages of all tests.
+	// shared is the directory for the Git repository and the packages that all tests use.
 	shared string
 
 	unameOf = map[string]string{"amd64": "x86_64", "arm64": "aarch64"}
 
-	// native turns the names of packages for amd64 into those for this machine.
+	// native rewrites amd64 package names for this machine's architecture.
 	native = strings.NewReplacer("amd64", runtime.GOARCH, "x86_64", unameOf[runtime.GOARCH]).Replace
 )
 
@@ -36,13 +36,13 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// gitEnvironment keeps the user's configuration away, and gives all commits one time.
+// gitEnvironment ignores the user's Git configuration and fixes the commit time.
 var gitEnvironment = []string{
 	"GIT_CONFIG_GLOBAL=/dev/null", "GIT_AUTHOR_NAME=test", "GIT_COMMITTER_NAME=test", "EMAIL=test@example.org",
 	"GIT_COMMITTER_DATE=2025-06-01T23:30:00Z",
 }
 
-// bash runs a script on this machine, which it must not change, and returns all its output.
+// bash runs a script directly on the host, which the script must not modify, and returns its combined output.
 func bash(t *testing.T, dir, script string, args ...string) string {
 	t.Helper()
 	command := exec.CommandContext(t.Context(), "bash", append([]string{"-euo", "pipefail", "-c", script, "bash"}, args...)...)
@@ -60,7 +60,7 @@ var built struct {
 	dist string
 }
 
-// dist returns the folder with the packages of the working tree, released as 1.2.3.
+// dist returns the directory of packages built from the working tree as version 1.2.3.
 func dist(t *testing.T) string {
 	t.Helper()
 	testenv.RequireAll(t)
@@ -85,7 +85,7 @@ func dist(t *testing.T) string {
 
 func repository() string { return filepath.Join(shared, "holdfast.git") }
 
-// buildInClone builds the packages as the manual says, after some commands of preparation.
+// buildInClone runs the preparation commands, then builds the packages in a fresh clone by following the manual.
 func buildInClone(t *testing.T, dir, preparation string) string {
 	t.Helper()
 	bash(t, shared, preparation+`
@@ -112,7 +112,7 @@ func read(t *testing.T, path ...string) string {
 	return string(data)
 }
 
-// equal compares without the white space at both ends.
+// equal compares two strings, ignoring leading and trailing white space.
 func equal(t *testing.T, got, want string) {
 	t.Helper()
 	if strings.TrimSpace(got) != strings.TrimSpace(want) {

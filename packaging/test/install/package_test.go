@@ -49,11 +49,11 @@ func TestLintian(t *testing.T) {
 func TestRPM(t *testing.T) {
 	t.Parallel()
 	m, blocks := newMachine(t, "rpm"), page(t)
-	const noDependencies = `rpm() { command rpm --nodeps "$@"; }; ` // on Debian, rpm knows of no other package
+	const noDependencies = `rpm() { command rpm --nodeps "$@"; }; ` // on Debian, the rpm database is empty
 	m.install(noDependencies + blocks.installRPM)
 	m.run("ls /usr/share/zsh/site-functions/_holdfast /usr/share/licenses/holdfast/{LICENSE,THIRD_PARTY_NOTICES}")
 	testenv.Contains(t, m.run(`rpm --query --queryformat '[%{FILENAMES} %{FILEFLAGS:fflags}\n]' holdfast`), "/etc/holdfast/holdfast.yaml cn\n")
-	m.upgrade(native("rpm --nodeps --reinstall dist/holdfast-1.2.3-1.x86_64.rpm")) // runs the scripts as an upgrade does
+	m.upgrade(native("rpm --nodeps --reinstall dist/holdfast-1.2.3-1.x86_64.rpm")) // runs the package scripts as an upgrade does
 	m.remove(noDependencies + blocks.removeRPM)
 	equal(t, m.run("ls /etc/holdfast"), "holdfast.yaml.rpmsave")
 }

@@ -11,14 +11,14 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// blocks are the commands of docs/install.md.
+// blocks holds the code blocks of docs/install.md.
 type blocks struct {
 	source, build, archive                       string
 	installDeb, removeDeb, installRPM, removeRPM string
 	service, docker, publish                     string
 }
 
-// page fails the test if docs/install.md has a block that no test knows.
+// page returns the code blocks of docs/install.md. It fails the test if the page has a block that no test covers.
 func page(t *testing.T) blocks {
 	t.Helper()
 	p := manual.Open(t, "../../../docs/install.md", "holdfast")
@@ -34,7 +34,7 @@ func page(t *testing.T) blocks {
 	return b
 }
 
-// quickStart runs the first lines of the AWS CLI in the README.
+// quickStart runs the README's first AWS CLI example.
 func (m *machine) quickStart() {
 	m.t.Helper()
 	m.provide("aws")

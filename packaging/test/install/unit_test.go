@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// unitSetting returns the values of a key of the unit, line by line.
+// unitSetting returns the values of a key in the systemd unit, one per occurrence.
 func unitSetting(t *testing.T, key string) []string {
 	t.Helper()
 	var values []string
@@ -72,7 +72,7 @@ func TestAbortIsNotTakenForAUsageError(t *testing.T) {
 		wait $! || echo "ended by $(kill -l $?)"`)), "ended by ABRT")
 }
 
-// allowedSystemCalls resolves the unit's filter by systemd's own lists.
+// allowedSystemCalls expands the unit's system call filter using systemd's own group lists.
 func allowedSystemCalls(t *testing.T) map[string]bool {
 	t.Helper()
 	groups, group := map[string][]string{}, ""
@@ -104,8 +104,8 @@ func allowedSystemCalls(t *testing.T) map[string]bool {
 	return allowed
 }
 
-// tracedCluster takes three nodes through load, snapshots, a backup, a reload and a stop,
-// and prints their system calls of the set $1.
+// tracedCluster is a script that takes three nodes through load, snapshots, a backup, a reload and a stop, and prints
+// the system calls that match the strace filter $1.
 const tracedCluster = `
 	trap '(($? == 0)) || tail n?.log' EXIT
 	tar -xzf dist/holdfast-1.2.3-linux-amd64.tar.gz --strip-components 1
@@ -136,14 +136,14 @@ func TestNodesKeepToTheFilters(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t, "strace")
 	allowed, families := allowedSystemCalls(t), strings.Fields(unitSetting(t, "RestrictAddressFamilies")[0])
-	// Only what needs a look is traced, so that the nodes run at their usual speed.
+	// Trace only socket and the disallowed calls, so that the nodes run at their usual speed.
 	untraced := slices.DeleteFunc(slices.Sorted(maps.Keys(allowed)), func(name string) bool { return name == "socket" })
 	trace := m.run(native(tracedCluster), "!?"+strings.Join(untraced, ",?"))
 	testenv.Contains(t, trace, "socket(AF_INET", "socket(AF_NETLINK")
 	for _, call := range regexp.MustCompile(`(?m)^\d+ +(\w+)\((\w*).*`).FindAllStringSubmatch(trace, -1) {
 		name, family := call[1], call[2]
 		if strings.HasPrefix(name, "syscall_0x") {
-			continue // what strace makes of a thread that ends while it looks
+			continue // strace prints this for a thread that exits while being inspected
 		}
 		if !allowed[name] || name == "socket" && !slices.Contains(families, family) {
 			t.Errorf("the unit would refuse %s", call[0])

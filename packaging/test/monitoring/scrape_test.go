@@ -17,7 +17,8 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// busyNode has all that the rules look at, a dead letter, and a topic, a rule and a schedule that have lost a queue.
+// busyNode is a script that starts a node with every feature that the alert rules watch. It creates a dead-lettered
+// message, and a topic, a rule and a schedule whose target queue is missing.
 const busyNode = `holdfast cert ca; holdfast cert node n1; mkdir backups
 export HOLDFAST_ROOT_ACCESS_KEY=$(holdfast key generate --secret-file root.secret) HOLDFAST_ROOT_SECRET_KEY_FILE=root.secret
 holdfast serve --insecure --admin-auth always --backup-every 1h --backup-dir backups --audit-log audit.log \
@@ -73,7 +74,7 @@ func TestPrometheusScrapesANode(t *testing.T) {
 	server.awaitSeries(`ALERTS{alertname="HoldfastNoMajority"}`)
 }
 
-// dashboardQueries are those of panels and variables, with the variables filled in.
+// dashboardQueries returns the queries of the dashboard's panels and variables, with the variables substituted.
 func dashboardQueries(t *testing.T) (queries []string) {
 	var dashboard struct {
 		ID         *int
@@ -129,7 +130,7 @@ func startPrometheus(t *testing.T, p *manual.Page) prometheus {
 	return server
 }
 
-// count is the number of series that a query gives.
+// count returns the number of series that a query yields.
 func (p prometheus) count(query string) int {
 	resp, err := http.PostForm(p.url+"/api/v1/query", url.Values{"query": {query}})
 	testenv.Must(p.t, err)

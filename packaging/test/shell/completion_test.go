@@ -1,4 +1,4 @@
-// Package shell_test presses Tab in bash, zsh and fish.
+// Package shell_test tests tab completion in bash, zsh and fish.
 package shell_test
 
 import (
@@ -33,7 +33,7 @@ func TestCompletion(t *testing.T) {
 	noNode := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
 	defer noNode.Close()
 
-	lastWords := map[string]string{ // after Tab
+	lastWords := map[string]string{ // typed text → expected last word after Tab
 		"qu":                   "queue",
 		"queue peek --stat":    "--state",
 		"queue peek --state d": "delayed",
@@ -62,7 +62,7 @@ func TestCompletion(t *testing.T) {
 				"HOME=" + home, "PATH=" + home + ":" + os.Getenv("PATH"), "TERM=vt100", "LANG=C.UTF-8",
 				"HOLDFAST_ADMIN=" + broker.AdminURL, "HOLDFAST_COMPLETE_TIMEOUT=1m",
 			}
-			keyboard, err := command.StdinPipe() // stays open, as a terminal does
+			keyboard, err := command.StdinPipe() // stdin stays open, as a terminal does
 			testenv.Must(t, err)
 			fmt.Fprint(keyboard, keys)
 			screen, err := command.CombinedOutput()
@@ -80,10 +80,10 @@ func TestCompletion(t *testing.T) {
 	}
 }
 
-// A session is a command and the keys for it, which write what becomes of each line to the file "completed".
+// A session returns a shell command and the keystrokes that make it write each completed line to the file "completed".
 type session func(shell string, lines []string) (command []string, keys string)
 
-// typed presses Tab after each line, and Ctrl-A to put an echo before it.
+// typed returns keystrokes that type each line, press Tab, and then use Ctrl-A to prefix the line with echo.
 func typed(lines []string) string {
 	var keys strings.Builder
 	for _, line := range lines {
@@ -98,7 +98,8 @@ func inBash(shell string, lines []string) ([]string, string) {
 	return inTerminal(shell + " --norc"), "source <(holdfast completion bash)\n" + typed(lines)
 }
 
-// inZsh loads the script from fpath, as the packages have it. An unpacked zsh is told where its files are.
+// inZsh loads the completion script from fpath, as the packages install it. It also sets the search paths, because an
+// unpacked zsh cannot find its own files.
 func inZsh(shell string, lines []string) ([]string, string) {
 	setup := fmt.Sprintf(`root=%q; module_path+=($root$^module_path); fpath=(~ $fpath $root$^fpath)`, filepath.Dir(filepath.Dir(shell)))
 	return inTerminal(fmt.Sprintf(`echo '%s' > .zshenv; touch .zshrc; holdfast completion zsh > _holdfast; exec %q -d`, setup, shell)),

@@ -31,11 +31,11 @@ var config = aws.Config{
 	RequestMinCompressSizeBytes: 10240, // the default of config.LoadDefaultConfig
 }
 
-// A client fails its test unless it speaks the protocol in CLOUDWATCH_PROTOCOL.
+// client is a CloudWatch client that fails its test unless the SDK uses the protocol named in CLOUDWATCH_PROTOCOL.
 type client struct {
 	*cloudwatch.Client
 	t        *testing.T
-	encoding string // of the last request
+	encoding string // Content-Encoding of the last request
 }
 
 func newClient(t *testing.T) *client {
@@ -54,7 +54,7 @@ func (c *client) Do(r *http.Request) (*http.Response, error) {
 	return http.DefaultClient.Do(r)
 }
 
-// createQueue creates a queue with that many messages.
+// createQueue creates a queue that holds the given number of messages.
 func createQueue(t *testing.T, name string, messages int) (url *string) {
 	queues := sqs.NewFromConfig(config)
 	url = must(queues.CreateQueue(t.Context(), &sqs.CreateQueueInput{QueueName: &name}))(t).QueueUrl
@@ -81,7 +81,7 @@ func depthAlarm(queue string, actions ...string) *cloudwatch.PutMetricAlarmInput
 	}
 }
 
-// must returns a function that returns the result, or fails the test.
+// must returns a function that fails the test if err is not nil, and otherwise returns result.
 func must[T any](result T, err error) func(*testing.T) T {
 	return func(t *testing.T) T {
 		t.Helper()
@@ -92,7 +92,7 @@ func must[T any](result T, err error) func(*testing.T) T {
 	}
 }
 
-// equal compares values by their JSON, which follows the SDK's pointers.
+// equal compares values by their JSON encoding, which dereferences the SDK's pointers.
 func equal(t *testing.T, got, want any) {
 	t.Helper()
 	if g, w := must(json.Marshal(got))(t), must(json.Marshal(want))(t); string(g) != string(w) {

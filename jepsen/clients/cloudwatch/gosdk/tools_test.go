@@ -97,7 +97,7 @@ func TestGrafanaPanels(t *testing.T) {
 		}))(t).MetricDataResults
 		got := map[string]float64{}
 		for _, result := range results {
-			// Grafana names the line by the first part, and takes the dimension from the second.
+			// Grafana uses the label's first part as the series name and its second part as the dimension value.
 			if line, queue, _ := strings.Cut(*result.Label, "|&|"); strings.HasPrefix(queue, "panel-") {
 				equal(t, []any{result.Id, line}, []any{"queryA", queue})
 				got[queue] = result.Values[len(result.Values)-1]
