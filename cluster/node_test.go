@@ -358,11 +358,11 @@ func TestTickDropsWhatExpired(t *testing.T) {
 		time.Sleep(time.Minute)
 		ticked := n.Metrics().Commands
 		if ticked == before.Commands || ticked > before.Commands+3 {
-			t.Errorf("got %d pulses, want 1 to 3", ticked-before.Commands)
+			t.Errorf("got %d ticks, want 1 to 3", ticked-before.Commands)
 		}
 		time.Sleep(time.Hour)
 		if now := n.Metrics().Commands; now != ticked {
-			t.Errorf("%d more pulses although nothing was due", now-ticked)
+			t.Errorf("%d more ticks although nothing was due", now-ticked)
 		}
 	})
 }

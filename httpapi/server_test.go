@@ -235,7 +235,7 @@ func TestMediaTypesInAnyCase(t *testing.T) {
 //	query [path=/…] [header=…]                     sends the input as a form, without its line breaks
 //	get TARGET [header=…]                          sends a GET request
 //	advance 30s                                    advances the clock
-//	pulse                                          ticks the state machine
+//	tick                                           ticks the state machine
 //	base64                                         prints the input in base64
 //
 // In input and output, the placeholders {id:1}, {handle:1} and {task:1} stand for IDs, receipt handles and move task
@@ -286,7 +286,7 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 		s.e.broker.now += sqs.Time(d) * 1000
 		s.e.broker.mu.Unlock()
 		return ""
-	case "pulse":
+	case "tick":
 		s.e.broker.tick()
 		return ""
 	case "base64":

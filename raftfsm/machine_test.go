@@ -265,7 +265,7 @@ func TestTick(t *testing.T) {
 	m.must(testSend(q, 3))
 	at, ok := m.NextTick()
 	if !ok || at < testStart+60_000 {
-		t.Fatalf("got %d %v, want a pulse when the messages expire", at, ok)
+		t.Fatalf("got %d %v, want a tick when the messages expire", at, ok)
 	}
 	m.now = at
 	if o := m.must(Tick{}); o.Result != nil {

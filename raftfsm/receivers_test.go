@@ -57,11 +57,11 @@ func TestEntryBoundsFanOut(t *testing.T) {
 		t.Errorf("got %d copies, want %d", n, sns.MaxSteps/2)
 	}
 	if n := apply("other", publishes, 1, true); n != sns.TickSteps {
-		t.Errorf("with a pulse: got %d copies, want %d", n, sns.TickSteps)
+		t.Errorf("with a tick: got %d copies, want %d", n, sns.TickSteps)
 	}
 	for entries := 1; m.state.topics.Totals().Waiting > 0; entries++ {
 		if n := apply("", 0, 0, true); n > sns.TickSteps || entries > 10 {
-			t.Fatalf("pulse %d: got %d copies", entries, n)
+			t.Fatalf("tick %d: got %d copies", entries, n)
 		}
 	}
 	for topic, want := range map[string]int{"t": publishes, "other": publishes + 1} {

@@ -365,7 +365,7 @@ func TestLargeFanOut(t *testing.T) {
 		m.restoreSelf()
 		if at, due := m.NextTick(); !due || at > m.now {
 			if want := (2*receivers - 1) / sns.TickSteps; ticks != want {
-				t.Errorf("got %d pulses, want %d", ticks, want)
+				t.Errorf("got %d ticks, want %d", ticks, want)
 			}
 			break
 		}

@@ -91,7 +91,7 @@ func (g *archiveRig) publish(n int) {
 func (g *archiveRig) tick() (ticks int) {
 	for at, ever := g.state.NextTick(); ever && at <= g.now; at, ever = g.state.NextTick() {
 		if ticks++; ticks > 10_000 {
-			g.t.Fatal("pulses do not end")
+			g.t.Fatal("ticks do not end")
 		}
 		g.state.Tick(g.moment())
 	}
@@ -163,11 +163,11 @@ func TestArchiveIsTrimmedInBoundedTicks(t *testing.T) {
 	g.now = g.now.Add(day)
 	g.publish(1)
 	if ticks := g.tick(); ticks != 0 {
-		t.Errorf("got %d pulses before anything has expired", ticks)
+		t.Errorf("got %d ticks before anything has expired", ticks)
 	}
 	g.now = g.now.Add(6 * time.Minute)
 	if ticks := g.tick(); ticks < 2 || g.state.Archived() != 1 {
-		t.Errorf("got %d messages after %d pulses, want 1 after several", g.state.Archived(), ticks)
+		t.Errorf("got %d messages after %d ticks, want 1 after several", g.state.Archived(), ticks)
 	}
 }
 

@@ -62,7 +62,7 @@ func fanOutInParts(t *testing.T, out *counter, text string) {
 		before := out.copies
 		s.Tick(at)
 		if out.copies-before > 15 {
-			t.Errorf("got %d copies in a pulse, want about ten", out.copies-before)
+			t.Errorf("got %d copies in a tick, want about ten", out.copies-before)
 		}
 	}
 	if out.copies != subscriptions {

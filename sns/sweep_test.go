@@ -69,7 +69,7 @@ func TestDeleteLargeTopic(t *testing.T) {
 		s.Tick(at)
 		now, _ := s.Remains()
 		if left-now > sns.MaxSteps+100 {
-			t.Fatalf("a Pulse went through %d things", left-now)
+			t.Fatalf("a tick went through %d things", left-now)
 		}
 		left = now
 	}
@@ -98,7 +98,7 @@ func TestDeleteSmallTopic(t *testing.T) {
 		t.Errorf("%d things and %d tokens are left", left, tokens)
 	}
 	if next, due := s.NextTick(); due {
-		t.Errorf("a Pulse is due at %d", next)
+		t.Errorf("a tick is due at %d", next)
 	}
 }
 

@@ -36,7 +36,7 @@ func TestExpiryIsBounded(t *testing.T) {
 			t.Errorf("got %d messages left, want %d", got, want)
 		}
 		if at, ok := p.state.NextTick(); ok != (want > 0) || ok && at > p.at.Now {
-			t.Errorf("with %d left: next pulse %v %t", want, at, ok)
+			t.Errorf("with %d left: next tick %v %t", want, at, ok)
 		}
 		p.state.Tick(p.at)
 	}

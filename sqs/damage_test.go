@@ -78,21 +78,21 @@ func TestTickPanic(t *testing.T) {
 			func() {
 				defer func() {
 					if recover() == nil {
-						t.Error("the pulse did not panic")
+						t.Error("the tick did not panic")
 					}
 				}()
 				s.Tick(at)
 			}()
 			if got, ok := s.Working(); got != q || !ok {
-				t.Fatalf("the pulse was at %v, %t, want %v", got, ok, q)
+				t.Fatalf("the tick was at %v, %t, want %v", got, ok, q)
 			}
 			s.Damage(q)
 			s.Tick(at)
 			if at, due := s.NextTick(); due && at <= s.now {
-				t.Error("the next pulse is due at once")
+				t.Error("the next tick is due at once")
 			}
 			if got, ok := s.Working(); ok {
-				t.Errorf("after a pulse that was carried out, it is at %v", got)
+				t.Errorf("after a tick that was carried out, it is at %v", got)
 			}
 		})
 	}

@@ -44,7 +44,7 @@ func TestDedupFlood(t *testing.T) {
 			break
 		}
 		if at > p.at.Now || ticks > ids/1000 {
-			t.Fatalf("after %d pulses the next one is due at %v", ticks, at.Sub(p.at.Now))
+			t.Fatalf("after %d ticks the next one is due at %v", ticks, at.Sub(p.at.Now))
 		}
 		p.state.Tick(p.at)
 	}

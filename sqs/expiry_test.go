@@ -24,7 +24,7 @@ func TestDelaysEndInTicks(t *testing.T) {
 		at.NextBody++
 	}
 	if due, ok := s.NextTick(); !ok || due < at.Now.Add(time.Minute) || due > at.Now.Add(2*time.Minute) {
-		t.Errorf("next pulse at %d, %t", due, ok)
+		t.Errorf("next tick at %d, %t", due, ok)
 	}
 	at.Now = at.Now.Add(2 * time.Minute)
 	for ticks := 0; ; ticks++ {
@@ -32,7 +32,7 @@ func TestDelaysEndInTicks(t *testing.T) {
 			break
 		}
 		if ticks == 10 {
-			t.Fatal("there are pulses without end")
+			t.Fatal("there are ticks without end")
 		}
 		s.Tick(at)
 	}

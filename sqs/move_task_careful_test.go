@@ -45,7 +45,7 @@ func (l letters) wantTask(moved uint64, tally sqs.TaskTally, failure sqs.Code) {
 }
 
 func TestCarefulTask(t *testing.T) {
-	withLetters(t, "skips more than a pulse can", func(t *testing.T, l letters) {
+	withLetters(t, "skips more than a tick can", func(t *testing.T, l letters) {
 		l.put(l.dead, "g", 1200)
 		l.putDead("g", 3)
 		l.put(l.dead, "g", 1)
@@ -53,7 +53,7 @@ func TestCarefulTask(t *testing.T) {
 		l.redrive(sqs.StartMessageMoveTask{}, 0, func() { ticks++ })
 		l.wantTask(3, sqs.TaskTally{Skipped: 1201}, sqs.CouldNotDetermineMessageSource)
 		if left, back := l.described(l.dead).Visible, l.described(l.source).Visible; left != 1201 || back != 3 || ticks != 3 {
-			t.Errorf("got %d left and %d back in %d pulses, want 1201 and 3 in 3", left, back, ticks)
+			t.Errorf("got %d left and %d back in %d ticks, want 1201 and 3 in 3", left, back, ticks)
 		}
 	})
 	withLetters(t, "rate and limit are of moves", func(t *testing.T, l letters) {

@@ -52,7 +52,7 @@ func TestMoveTaskIsBounded(t *testing.T) {
 	p.start("dlq", "back", 0)
 	for _, want := range []uint64{500, 1000, 1200} {
 		if at, ok := p.state.NextTick(); !ok || at > p.at.Now {
-			t.Errorf("next pulse %v %t, want one at once", at, ok)
+			t.Errorf("next tick %v %t, want one at once", at, ok)
 		}
 		p.state.Tick(p.at)
 		if got := p.task("dlq").Moved; got != want {
@@ -85,7 +85,7 @@ func TestMoveTasksShareATick(t *testing.T) {
 	}
 	for i := range 5 {
 		if got := p.task(fmt.Sprint("dlq", i)); got.Moved != 300 || got.Status != sqs.TaskCompleted {
-			t.Errorf("task %d: got %+v, want all moved after three pulses", i, got)
+			t.Errorf("task %d: got %+v, want all moved after three ticks", i, got)
 		}
 	}
 }
@@ -113,7 +113,7 @@ func TestMoveTaskRate(t *testing.T) {
 				}
 			}
 			if ticks > 120*25 {
-				t.Errorf("%d pulses in two minutes", ticks)
+				t.Errorf("%d ticks in two minutes", ticks)
 			}
 			checkRate(t, moves, rate, began)
 		})
@@ -197,7 +197,7 @@ func TestMoveTaskLimits(t *testing.T) {
 	}
 	p.state.Tick(p.at)
 	if at, ok := p.state.NextTick(); ok {
-		t.Errorf("next pulse at %v, want none: all tasks are over", at)
+		t.Errorf("next tick at %v, want none: all tasks are over", at)
 	}
 }
 

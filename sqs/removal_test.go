@@ -74,7 +74,7 @@ func TestExpiryIsToldByWhateverFindsIt(t *testing.T) {
 		find func(letters) []sqs.Event
 		want uint64
 	}{
-		{"pulse", func(l letters) []sqs.Event { return l.state.Tick(l.at) }, 5},
+		{"tick", func(l letters) []sqs.Event { return l.state.Tick(l.at) }, 5},
 		{"receive", func(l letters) []sqs.Event { return l.eventsOf(sqs.ReceiveMessage{Queue: l.dead, MaxMessages: 1}) }, 5},
 		{"longer retention", retention("1209600"), 5},
 		{"shorter retention", retention("60"), 6},

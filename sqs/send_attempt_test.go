@@ -154,11 +154,11 @@ func TestRecentSendsAreForgottenByTicks(t *testing.T) {
 	r.attempt(1, 1)
 	due, _ := r.NextTick()
 	if wait := due.Sub(r.at.Now); wait > time.Minute {
-		t.Fatalf("the next pulse is in %v", wait)
+		t.Fatalf("the next tick is in %v", wait)
 	}
 	r.at.Now = due
 	r.Tick(r.at)
 	if next, _ := r.NextTick(); r.recent.ids.Len() != 0 || next <= due {
-		t.Errorf("after a pulse at %d: %d ids, and the next one at %d", due, r.recent.ids.Len(), next)
+		t.Errorf("after a tick at %d: %d ids, and the next one at %d", due, r.recent.ids.Len(), next)
 	}
 }

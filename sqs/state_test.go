@@ -58,7 +58,7 @@ func key(name string) sqs.QueueKey { return sqs.QueueKey{Account: account, Name:
 //	advance by=D                     advances the clock
 //	rules inflight=N purge=D delete=D dedup=D
 //	version n=N                      sets the state version
-//	pulse (applies a tick), damage QUEUE, census, totals, bodies
+//	tick, damage QUEUE, census, totals, bodies
 //	available QUEUE, next QUEUE      the queries that long polls use
 //	peek QUEUE state=S after=N limit=N, describe QUEUE
 //	repeat n=N COMMAND …             repeats a command and prints the last response
@@ -80,7 +80,7 @@ func (s *script) play(t *testing.T, d *datadriven.TestData) string {
 		d.ScanArgs(t, "n", &version)
 		s.at.Version = uint32(version)
 		return ""
-	case "pulse":
+	case "tick":
 		events := s.state.Tick(s.at)
 		at, ok := s.state.NextTick()
 		return showEvents(events) + fmt.Sprintf("next: %s\n", maybe(at, ok))
