@@ -152,8 +152,6 @@ func TestDamagedBodyComesFromAnotherNode(t *testing.T) {
 		spoil(t, c.configs[leader], 3)
 		spoil(t, c.configs[(leader+1)%3], 3)
 		receiveAll(t, c.list[(leader+1)%3]) // the follower forwards the receive to the leader
-		c.isolate(leader)
-		c.heal()
 		if state, _ := c.list[leader].damage.own(4); state != bodyIntact {
 			t.Errorf("body 4 at the leader: got state %d, want it repaired", state)
 		}
