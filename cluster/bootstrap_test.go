@@ -269,7 +269,7 @@ func TestPromiseIsRefused(t *testing.T) {
 		{name: "member", change: func(s *standing, _ *promise) { s.Stage = member }},
 		{name: "promised", change: func(s *standing, _ *promise) { s.Stage = promised }},
 		{name: "no id", change: func(_ *standing, p *promise) { p.ClusterID = "" }},
-		{name: "another data folder", change: func(s *standing, _ *promise) { s.RaftID = "n1/2" }},
+		{name: "another data directory", change: func(s *standing, _ *promise) { s.RaftID = "n1/2" }},
 		{name: "other members", change: func(s *standing, _ *promise) { s.Members[1] = "n2=c:1" }},
 		{name: "more members", change: func(s *standing, _ *promise) { s.Members = append(s.Members, "n3=c:1") }},
 	} {

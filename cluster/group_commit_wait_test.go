@@ -93,9 +93,9 @@ func TestGroupCommitEndsAWaitForCallersThatLeft(t *testing.T) {
 		close bool
 		held  time.Duration
 	}{
-		{"patience ends", 10, false, maxCommitDelay},
+		{"the commit delay ends", 10, false, maxCommitDelay},
 		{"the entry is full", maxEntrySize, false, 0},
-		{"the coalescer closes", 10, true, 0},
+		{"the group committer closes", 10, true, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newGroupCommitter(newFakeRaft(time.Second).apply, fixedTime, noFanOut, func(int64) {})

@@ -157,13 +157,13 @@ func TestConfirmations(t *testing.T) {
 			do   func()
 			want int64
 		}{
-			{"a question begins a round", arrive(""), 0},
+			{"a read begins a round", arrive(""), 0},
 			{"another comes meanwhile", arrive(""), 0},
 			{"and one from a stranger", arrive("n9"), 0},
 			{"the round is for the first", func() { words <- 7 }, 1},
 			{"another term", func() { words <- 8 }, 1},
 			{"the next round is for both", func() { words <- 7 }, 3},
-			{"a voter's own question", arrive("n3"), 4},
+			{"a voter's own read", arrive("n3"), 4},
 			{"a fifth", arrive(""), 4},
 			{"an entry from before it", func() { c.commit(4) }, 4},
 			{"an entry from after it", func() { c.commit(5) }, 5},

@@ -20,7 +20,7 @@ func TestOnlyVotersCount(t *testing.T) {
 		_, confirmed := newConfirmations(m.hasMajority).check(1, 1, "n3")
 		_, succeeds := m.successor()
 		for what, got := range map[string]bool{
-			"lease": l.holds(), "question": confirmed, "successor": succeeds, "disk": m.lowDisk(diskState{low: true}, diskState.isLow), "clock": slices.Contains(clocks, "n3"),
+			"lease": l.holds(), "read": confirmed, "successor": succeeds, "disk": m.lowDisk(diskState{low: true}, diskState.isLow), "clock": slices.Contains(clocks, "n3"),
 		} {
 			if got != want {
 				t.Errorf("%s, n3 counts for the %s: got %v", when, what, got)

@@ -131,7 +131,7 @@ func TestDecisionCases(t *testing.T) {
 			w.full.give(says("Deny", "sqs:DeleteMessage"))
 			w.full.try(to, "DeleteMessageBatch").expect(t, 403, identityDeny)
 		},
-		"40 root mends a policy": func(t *testing.T, w *world, to api) {
+		"40 root repairs a policy": func(t *testing.T, w *world, to api) {
 			w.queueSays(says("Deny", "*", about("*")))
 			w.full.sendTo(to, "q").expect(t, 403, resourceDeny)
 			w.root.sendTo(to, "q").expect(t, 403, resourceDeny)

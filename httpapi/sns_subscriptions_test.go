@@ -33,7 +33,7 @@ func TestBadSubscriptionAttributesAreNotProposed(t *testing.T) {
 		} {
 			r := e.sns(form)
 			if _, asked := e.broker.last().(sns.Read); r.status != 400 || !asked {
-				t.Errorf("%s: got %d after %T, want 400 after a question", form, r.status, e.broker.last())
+				t.Errorf("%s: got %d after %T, want 400 after a read", form, r.status, e.broker.last())
 			}
 			if r := e.sns(strings.Replace(form, "orders", "missing", 1)); r.status != 404 {
 				t.Errorf("%s of a missing topic: got %d, want 404", form, r.status)

@@ -43,7 +43,7 @@ func (c *trio) expectRightTime(nodes ...*fault.Node) {
 func (c *trio) expectNow(what string, got, before time.Time, slack time.Duration) {
 	c.t.Helper()
 	if early, late := time.Until(got), before.Sub(got); early > slack || late > slack {
-		c.t.Errorf("%s is wrong: %v ahead of now, %v behind the question", what, early, late)
+		c.t.Errorf("%s is wrong: %v ahead of now, %v behind the request", what, early, late)
 	}
 }
 

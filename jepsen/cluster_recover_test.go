@@ -101,7 +101,7 @@ func TestClusterOfAReleaseRecovers(t *testing.T) {
 				return code == 0
 			})
 			if newest < 0 {
-				t.Fatal("each folder is refused")
+				t.Fatal("each directory is refused")
 			}
 			best := members[newest]
 			for _, file := range []string{"unfinished", "snapshots", "wal", "node.json"} {

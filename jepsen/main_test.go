@@ -67,7 +67,7 @@ func TestMain(m *testing.M) {
 func buildAndRun(m *testing.M) (code int, err error) {
 	binaries, err = os.MkdirTemp("", "holdfast-jepsen-")
 	if err != nil {
-		return 0, fmt.Errorf("make folder for the binary: %w", err)
+		return 0, fmt.Errorf("make directory for the binary: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(binaries)) }()
 	var flags []string

@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-var recordCommit = flag.String("record", "", "record the data folders and answers of this `commit` in "+releasesDir)
+var recordCommit = flag.String("record", "", "record the data directorys and answers of this `commit` in "+releasesDir)
 
 // recordingTime is the wall clock time while a release is recorded. Cluster time never goes backwards, so a node that
 // opens the data directories before that date resumes from the moment they were written. No visibility timeout, delay
@@ -73,7 +73,7 @@ func (r *recording) writeDirs(t *testing.T, executable string) {
 	s.refuseUntil(func() bool { return r.Nodes == 1 || len(status(t, nodes[0]).Groups[0].Digests) > 0 })
 	tail := lastApplied(t, nodes...) + 1
 	s.store("tail")
-	for _, e := range r.Questions { // in format 1, reads are log entries too
+	for _, e := range r.Reads { // in format 1, reads are log entries too
 		lastingResponse(t, s.next(), e.Request)
 	}
 	for i, m := range r.Moves {
@@ -119,7 +119,7 @@ func (r *recording) writeResponses(t *testing.T, executable string) {
 	}
 	startAs(t, executable, nodes...)
 	b := callersOf(nodes...)[0]
-	for _, exchanges := range [][]exchange{r.Metrics, r.Questions, r.Sequel} {
+	for _, exchanges := range [][]exchange{r.Metrics, r.Reads, r.Sequel} {
 		for i, e := range exchanges {
 			exchanges[i].Answer = lastingResponse(t, b, e.Request)
 		}

@@ -294,7 +294,7 @@ func (s *scenario) next() caller {
 // ask adds read-only requests to the recording.
 func (s *scenario) ask(requests ...request) {
 	for _, r := range requests {
-		s.recording.Questions = append(s.recording.Questions, exchange{Request: r})
+		s.recording.Reads = append(s.recording.Reads, exchange{Request: r})
 	}
 }
 

@@ -72,7 +72,7 @@ type recording struct {
 	Nodes     int              `json:"nodes"`
 	MasterKey string           `json:"master_key,omitempty"` // set if the data directories are encrypted
 	Logs      []map[string]int `json:"logs"`                 // for each node, the number of logged commands by kind
-	Questions []exchange       `json:"questions"`            // read-only requests
+	Reads     []exchange       `json:"questions"`            // read-only requests
 	Sequel    []exchange       `json:"sequel"`               // writes that reveal state that no read shows
 	Listings  []listing        `json:"listings,omitempty"`   // CLI output, for state that only operators see
 	Moves     []recordedMove   `json:"moves"`
@@ -187,7 +187,7 @@ func replay(t *testing.T, exchanges []exchange, nodes ...*fault.Node) {
 func (r *recording) expectResponses(t *testing.T, nodes []*fault.Node) {
 	t.Helper()
 	for _, n := range nodes {
-		replay(t, r.Questions, n)
+		replay(t, r.Reads, n)
 		for _, l := range r.Listings {
 			if _, got := command(t, n, l.Command...); got != l.Output {
 				t.Errorf("%v:\n got %s\nwant %s", l.Command, got, l.Output)

@@ -156,10 +156,10 @@ func (r *recording) tryFormat1Release(t *testing.T, nodes []*fault.Node) {
 		expectEndAs(t, release, n, 7, "node.json")
 		expectStoredData(t, n, before)
 	}
-	t.Logf("%d of %d folders have format 1", len(unchanged), len(nodes))
+	t.Logf("%d of %d directories have format 1", len(unchanged), len(nodes))
 	if 2*len(unchanged) > len(nodes) {
 		startAs(t, release, unchanged...)
-		replay(t, r.Questions, unchanged...)
+		replay(t, r.Reads, unchanged...)
 	} else {
 		launchAs(t, release, unchanged...)
 	}
@@ -213,7 +213,7 @@ func TestClusterOfTwoFormats(t *testing.T) {
 	awaitEqualStates(t, c.Nodes()...)
 	for i, n := range c.Nodes() {
 		if dirFormat(t, n) == 1 {
-			t.Errorf("the folder of n%d still has format 1", i+1)
+			t.Errorf("the directory of n%d still has format 1", i+1)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func TestReadChangesNothing(t *testing.T) {
 		}
 	}
 	if reads < 14 || m.FullDigest() != before {
-		t.Errorf("%d questions, digest %v; want 14 at least, and %v", reads, m.FullDigest(), before)
+		t.Errorf("%d reads, digest %v; want 14 at least, and %v", reads, m.FullDigest(), before)
 	}
 }
 

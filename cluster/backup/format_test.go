@@ -67,7 +67,7 @@ func expectRestored(t *testing.T, dir string, made store.NewCluster) {
 	t.Helper()
 	report, err := store.Verify(dir)
 	if err != nil || !report.OK() || report.Segments.Bodies != 4 || made.Paused != 1 {
-		t.Errorf("got %+v, %v, %d paused; want a sound folder with 4 bodies, and 1 paused", report, err, made.Paused)
+		t.Errorf("got %+v, %v, %d paused; want a sound directory with 4 bodies, and 1 paused", report, err, made.Paused)
 	}
 	testenv.Must(t, openAsNode(t, dir))
 }

@@ -303,7 +303,7 @@ func TestFirstLeaderConsultsTheOthers(t *testing.T) {
 				c.Lead(0, 0, 1)
 				ahead := c.Now().Sub(sqs.Time(time.Now().UnixMilli()))
 				if asks < test.asks || took < test.took || took > test.took+consultEvery || ahead != test.ahead {
-					t.Errorf("after %d questions and %v cluster time is %v ahead, want %d, %v, %v", asks, took, ahead, test.asks, test.took, test.ahead)
+					t.Errorf("after %d probes and %v cluster time is %v ahead, want %d, %v, %v", asks, took, ahead, test.asks, test.took, test.ahead)
 				}
 			})
 		})

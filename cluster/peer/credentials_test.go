@@ -369,7 +369,7 @@ func TestCredentialsThatCannotBeUsed(t *testing.T) {
 			n2.write("ca", issuer.Certificate)
 			n2.certify(issuer)
 			if err := n1.call(n2); err != nil || !strings.Contains(n2.log.String(), "peer certificates reloaded") {
-				t.Errorf("mended: got %v and the log\n%s", err, n2.log.String())
+				t.Errorf("repaired: got %v and the log\n%s", err, n2.log.String())
 			}
 		})
 	}

@@ -170,11 +170,11 @@ func TestHelloChecks(t *testing.T) {
 		{"not yet formed", "", "", MethodPing, "n2", false},
 		{"we are not yet formed", "", "c", MethodPing, "n2", false},
 		{"another node", "c", "c", MethodPing, "n3", false},
-		{"formation of two blank nodes", "", "", MethodBootstrap, "n2", true},
-		{"formation, they are formed", "", "c", MethodBootstrap, "n2", true},
-		{"formation, we are formed", "c", "", MethodBootstrap, "n2", true},
-		{"formation with another cluster", "c", "d", MethodBootstrap, "n2", false},
-		{"formation with another node", "", "", MethodBootstrap, "n3", false},
+		{"bootstrap of two empty nodes", "", "", MethodBootstrap, "n2", true},
+		{"bootstrap, they have a cluster", "", "c", MethodBootstrap, "n2", true},
+		{"bootstrap, we have a cluster", "c", "", MethodBootstrap, "n2", true},
+		{"bootstrap with another cluster", "c", "d", MethodBootstrap, "n2", false},
+		{"bootstrap with another node", "", "", MethodBootstrap, "n3", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n2 := start(t, Config{Name: "n2", ClusterID: cluster(c.theirs)}, func(p *Port) {

@@ -60,7 +60,7 @@ func TestForceNewCutOffAtEveryStep(t *testing.T) {
 			return
 		}
 		if id, settings, _, err := replay(t, dir); !errors.Is(err, store.ErrIdentity) && (id.RaftID != old.RaftID || settings.ClusterID != old.ClusterID) {
-			t.Errorf("after %d steps: got %+v, %v; want the old folder or a refusal", steps, id, err)
+			t.Errorf("after %d steps: got %+v, %v; want the old directory or a refusal", steps, id, err)
 		}
 		_, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{})
 		testenv.Must(t, err)

@@ -151,7 +151,7 @@ func TestExportOfReleasedDirectories(t *testing.T) {
 			before := contentsOf(dir)
 			lines := exported(t, 0, dir)
 			if !maps.Equal(contentsOf(dir), before) {
-				t.Error("the folder was changed")
+				t.Error("the directory was changed")
 			}
 			testenv.Contains(t, lines, `"type":"message"`, `"type":"subscription"`)
 			if strings.HasSuffix(archive, "-3") {

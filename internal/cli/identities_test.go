@@ -54,7 +54,7 @@ func TestIdentitiesAtStart(t *testing.T) {
 	clitest.WriteFile(t, file, text)
 	checkSaid(t, command(t, cmdutil.ExitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--identities", file), "secret: no such file")
 	if _, err := os.Stat(data); err == nil {
-		t.Error("a start that was refused has made the data folder")
+		t.Error("a start that was refused has made the data directory")
 	}
 
 	clitest.WriteFile(t, filepath.Join(directory, "secret"), "ann's secret\n")

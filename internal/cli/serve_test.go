@@ -210,7 +210,7 @@ func TestDataDirectoryInUse(t *testing.T) {
 	var stdout, stderr bytes.Buffer
 	args := []string{"serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"}
 	if code := Run(t.Context(), args, strings.NewReader(""), &stdout, &stderr); code == 0 {
-		t.Error("second node on the folder: got exit 0, want an error")
+		t.Error("second node on the directory: got exit 0, want an error")
 	}
 	if !strings.Contains(stderr.String(), "another process") {
 		t.Errorf("got %q, want a word about another process", stderr.String())

@@ -80,7 +80,7 @@ func TestCertificateIsMissing(t *testing.T) {
 		t.Errorf("got %q, want the name of the file", out)
 	}
 	if _, err := os.Stat(data); !os.IsNotExist(err) {
-		t.Errorf("the data folder was touched: %v", err)
+		t.Errorf("the data directory was touched: %v", err)
 	}
 }
 
