@@ -15,7 +15,7 @@ type Outbox struct {
 	redrive  redrive
 	jobs     sorted.List[Job]    // pending deliveries, sorted by job number
 	due      sorted.List[dueJob] // index of jobs by due time; not in snapshots
-	revision uint64              // State.revision at the outbox's last change; not in snapshots
+	revision uint64              // State.revision at the outbox's last touch; not in snapshots
 	policy   *JobPolicy          // cached delivery policy; not in snapshots
 	// redriveWaits means that the last RedriveStep made no progress. It is not in snapshots, and only determines how
 	// many records the leader proposes.
@@ -68,12 +68,12 @@ func (s *State) Outbox(key SubscriptionKey) *Outbox {
 	return nil
 }
 
-// Revision returns a counter that increases whenever a pending delivery is created or becomes due earlier. The counter
-// is local to this State value and is not replicated. Revision is read-only.
+// Revision returns a counter that increases whenever a pending delivery is created or may be attempted earlier, as
+// after a resume. The counter is local to this State value and is not replicated. Revision is read-only.
 func (s *State) Revision() uint64 { return s.revision }
 
-// ChangedSince yields each subscription whose outbox changed after the given revision, once, with its latest revision
-// and in ascending order of revision. It is read-only.
+// ChangedSince yields each subscription that raised Revision above the given value, once, with its latest revision and
+// in ascending order of revision. It is read-only.
 func (s *State) ChangedSince(revision uint64) iter.Seq2[uint64, SubscriptionKey] {
 	return func(yield func(uint64, SubscriptionKey) bool) {
 		for o := range s.changed.From(&Outbox{revision: revision + 1}) {

@@ -41,8 +41,8 @@ type State struct {
 	// lastDeletedJob is the highest job number of any deleted internal topic. A new internal topic continues from it,
 	// because its targets can have the same IDs, and a late report must not complete an unrelated delivery.
 	lastDeletedJob uint64
-	// blockedTurns counts consecutive fan-out turns in which a bus made no progress, and blockedAt is the time of the
-	// latest. They affect only NextTick, so they are not in snapshots.
+	// blockedTurns counts consecutive fan-out turns in which a topic made no progress, and blockedAt is the time of
+	// the latest. They affect only NextTick, so they are not in snapshots.
 	blockedTurns int
 	blockedAt    Time
 

@@ -21,7 +21,7 @@ type topic struct {
 	directory   sorted.List[*subscription] // all subscriptions, sorted by protocol and endpoint (targets: by ID)
 	receivers   sorted.List[*subscription] // confirmed subscriptions, sorted by number
 	unconfirmed sorted.List[*subscription] // unconfirmed subscriptions, sorted by expiry time
-	holdings    []*holding                 // all subscriptions, grouped by owner
+	holdings    []*holding                 // all subscriptions, grouped and sorted by owner
 	filters     int                        // number of subscriptions with a filter policy
 	called      int                        // number of confirmed subscriptions with an external endpoint
 	jobs        *jobTable                  // pending deliveries; nil until the first outbox is created

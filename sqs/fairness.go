@@ -41,7 +41,7 @@ type fairness struct {
 type tenant struct {
 	fresh, tired place // first visible message that is not tired, and first that is (see tiredAfter)
 	sentAt       Time  // time of the latest send
-	// spent is the recent processing time in milliseconds, measured from each receive to its delete or release. It is
+	// spent is the recent processing time in milliseconds, measured from each receive (see messages.finish). It is
 	// halved for every workPeriod that has begun since period. Halving is a bit shift, and shifts add up, so it can be
 	// applied lazily and still decays a tenant's sum and the queue's sum equally.
 	spent    uint64

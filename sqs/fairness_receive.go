@@ -142,8 +142,8 @@ func (m *messages) takesTooMuch(t *tenant, now Time) bool {
 	return decayed(t.spent, t.period, period) > decayed(m.fair.spent, m.fair.period, period)/noisyShare
 }
 
-// finish records the processing time of a message that is deleted or released. Only a receipt handle that is still
-// valid counts: after the visibility timeout has expired, the time that the consumer spent is unknown.
+// finish records the processing time of a message that its consumer deletes, dead-letters or makes visible. Only a
+// valid receipt handle counts: after the visibility timeout has expired, the time that the consumer spent is unknown.
 func (m *messages) finish(slot uint32, r Receipt, now Time) {
 	f := m.fair
 	if f == nil || len(m.groups.ids) == 0 {

@@ -9,14 +9,14 @@ import (
 // fifo is the message store of a FIFO queue. It delivers the messages of each group in order, and blocks a group while
 // the group's first message, its head, is in flight.
 //
-// Every message is a record from the time it is sent, linked into its group's chain, so each step of a receive is O(1).
+// Every message is a record from the time it is sent, linked into its group's chain, so finding the next one is O(1).
 // Runs, as in a standard queue, would save less memory than the deduplication IDs take anyway. A record is fresh until
 // its first receive. A record that was moved here from another queue is never fresh.
 //
 // A receive picks the group whose head has been available longest, takes its visible messages from the head on, and
 // continues with the next group. Nothing is re-indexed as time passes. A record keeps its visibleAt after the
 // visibility timeout ends, and the field then means "visible since". DelaySeconds is added on lookup, so a new value
-// applies to existing messages, as in AWS. Readers therefore compare timestamps, and expiry is the only deferred work.
+// applies to existing messages, as in AWS. Readers therefore compare timestamps, and messages need no tick but expiry.
 //
 // Invariants:
 //   - Enqueue times never decrease with sequence numbers, because a moved message is enqueued again. The orders fresh
@@ -25,8 +25,7 @@ import (
 //     removals only shorten it. A group's latest visibility deadline is therefore found in ten steps.
 //   - A group with messages is in exactly one of groups.fresh, groups.back and parking.groups. Its rank depends on its
 //     records, so code that changes a group must call unfile first and file afterwards.
-//   - Either all messages of a receive attempt are in flight with the deadline that it records, or the attempt is
-//     dropped.
+//   - Either all messages of a receive attempt have the deadline that it records, or the attempt is dropped.
 type fifo struct {
 	records   records
 	chains    chains // links each record to its neighbors in its group
@@ -64,7 +63,7 @@ func (f *fifo) bySend(r *record) *order {
 }
 
 // rankOf returns the sort key of a group with the given first message: the time at which that message is available,
-// then its sequence number. The time excludes the queue's delay, which is added on lookup.
+// then its sequence number. For a fresh message, the time excludes the queue's delay, which is added on lookup.
 func rankOf(head *record) rank {
 	switch {
 	case head.visibleAt != 0:
@@ -166,7 +165,7 @@ func (f *fifo) unfile(id uint32) {
 	}
 }
 
-// heads returns the order that holds g: that of parked groups, of groups with a never-received head, or of the rest.
+// heads returns the order that holds g: that of parked groups, of groups with a fresh head, or of the rest.
 func (f *fifo) heads(g *group) *order {
 	switch {
 	case g.parked:

@@ -47,7 +47,7 @@ func (c *chains) set(slot uint32, v neighbours) {
 type groups struct {
 	names names[string]
 	all   []group // indexed by name ID minus one; unused IDs hold a zero group
-	fresh order   // groups whose first message was never received; their ranks exclude the queue's delay
+	fresh order   // groups whose first message was never received or moved; their ranks exclude the queue's delay
 	back  order   // all other unparked groups, by the time at which the first message is visible
 	busy  order   // groups that ever had a message in flight, by latest visibility deadline
 }

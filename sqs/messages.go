@@ -25,9 +25,9 @@ func (s *steps) take() bool {
 // least tiredAfter times, only if both are empty. If messages have groups, the choice is made per tenant; see fairness.
 //
 // The passage of time alone changes nothing. Expiry and the ends of delays and visibility timeouts are processed lazily
-// by receives and ticks, at most maxSteps per command (see advance). Until then a message stays where it was, so
-// readers must compare timestamps, as counts does. Unfinished work affects what the next receive returns, so snapshots
-// keep it.
+// by receives and move tasks, at most maxSteps per command (see advance). Otherwise ticks only drop expired messages
+// and end delays (see lateDelays). Until then a message stays where it was, so readers must compare timestamps, as
+// counts does. Unfinished work affects what the next receive returns, so snapshots keep it.
 //
 // Invariants:
 //   - Every message is either in one list or is one record.

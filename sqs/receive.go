@@ -7,8 +7,8 @@ type ReceiveMessage struct {
 	Queue             QueueKey
 	MaxMessages       int           // 1–10
 	VisibilityTimeout time.Duration // QueueDefault, or 0–12 h
-	// Short is set for a short poll. At the in-flight limit, a short poll fails with OverLimit and a long poll is
-	// empty.
+	// Short is set for a short poll. At a standard queue's in-flight limit, a short poll fails with OverLimit and a
+	// long poll is empty.
 	Short bool
 	// AttemptID is the ReceiveRequestAttemptId of a FIFO receive.
 	AttemptID string
