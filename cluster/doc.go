@@ -37,8 +37,8 @@
 //   - A client's command is executed at most once, however often the gateway sends it.
 //   - ErrNoLeader and ErrOverloaded mean that the command was not and will not be executed. ErrOutcomeUnknown means
 //     that it may have been, or may still be.
-//   - A receive is proposed only if more messages are available than the receives in progress can take. A poll whose
-//     client has disconnected proposes nothing.
+//   - A receive is proposed only if more messages are available than the receives in progress can take, or if only
+//     the log can decide it (a retry, for example). A poll whose client has disconnected proposes nothing.
 //   - Cluster time never decreases, and runs within 500 ppm of real time except for a logged step forward.
 //   - Nothing is acknowledged after the first failed write to the log.
 //

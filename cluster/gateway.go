@@ -19,8 +19,8 @@ import (
 // them across leader changes without executing any twice.
 //
 // The node opens a replicated session (keepSession), and each operation takes the next number in it. The state machine
-// stores the outcome under that number, and returns it if the number arrives again. An attempt is canceled when the
-// tenure ends, because a call to a paused or partitioned leader would hang for seconds, and is then resent. A node that
+// stores the outcome under that number, and returns it if the number arrives again. A forwarded attempt is canceled
+// and resent when the tenure ends, because a call to a paused or partitioned leader would hang for seconds. A node that
 // cannot reach the leader sends through one other member (relay).
 //
 // Invariants:

@@ -132,8 +132,8 @@ func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raf
 	return n.group.propose(ctx, c, bodies)
 }
 
-// Receive implements ReceiveMessage for a cluster with open access. It waits up to wait for messages, without writing
-// to the log. A negative wait selects the queue's ReceiveMessageWaitTimeSeconds, and 0 is a short poll.
+// Receive implements ReceiveMessage for a cluster with open access. It waits up to wait for messages; waiting costs no
+// log entry. A negative wait selects the queue's ReceiveMessageWaitTimeSeconds, and 0 is a short poll.
 //
 // While waiting, it calls alive, which may be nil, once a second and again just before receiving. If alive returns
 // false or ctx ends during the wait, nothing is received and the result is empty.

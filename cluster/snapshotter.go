@@ -33,8 +33,8 @@ const (
 	// snapshotHalfBytes replaces snapshotFreedBytes when deleted bodies make up at least half of the bodies on disk.
 	snapshotHalfBytes = snapshotLogBytes
 
-	// snapshotScarceBytes replaces the thresholds for new log, unsaved bodies and deleted bodies while disk space or
-	// memory is short, so that space is reclaimed early.
+	// snapshotScarceBytes replaces the thresholds for new log and deleted bodies while disk space or memory is short,
+	// and for unsaved bodies while memory is, so that space is reclaimed early.
 	snapshotScarceBytes = 1 << 20
 
 	// snapshotPause is the pause after a snapshot, as a multiple of its duration, so that a large state is not written

@@ -254,8 +254,8 @@ func (m *Machine) NextTick() (next sqs.Time, ever bool) {
 }
 
 // Digests returns the running digests at the last 16 multiples of 4,096 entries, oldest first. Replicas whose digests
-// differ at an index have diverged. There are none before RollingVersion, whose digests depend on the release that
-// computed them. It takes no lock.
+// differ at an index have diverged. There are none before RollingVersion, because older digests depend on the release
+// that computed them. It takes no lock.
 func (m *Machine) Digests() []IndexedDigest { return slices.Clone(*m.digests.Load()) }
 
 // publishDigests updates the result of Digests. The caller holds mu or has exclusive access to m.

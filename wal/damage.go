@@ -18,7 +18,7 @@ type Damage struct {
 	Bytes    int64  // approximate size of the damaged segments that one snapshot rewrites
 }
 
-// Damage returns the damage found so far. It does not read the disk.
+// Damage returns the damage found so far. It never waits for the disk.
 func (s *Snapshots) Damage() (d Damage) {
 	if err := s.damage.Load(); err != nil {
 		d = Damage{Files: 1, Example: withoutAdvice(*err), State: true, Blocking: true}

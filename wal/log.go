@@ -52,8 +52,8 @@ type LogOptions struct {
 	// RingBytes bounds the memory for the newest entries, which GetLog serves
 	// without reading the disk. Default DefaultRingBytes.
 	RingBytes int
-	// RetainBytes is how many bytes of entries stay on disk after DeleteRange removes them from the front, so that a
-	// lagging follower can catch up from the log. Default DefaultRetainBytes.
+	// RetainBytes is the minimum number of bytes that stay on disk after DeleteRange removes entries from the front, so
+	// that a lagging follower can catch up from the log (but see Scarce). Default DefaultRetainBytes.
 	RetainBytes int
 	// RetainLimit is the most bytes of deleted entries that are kept for Needed.Wanted. Default DefaultRetainLimit.
 	RetainLimit int
@@ -135,7 +135,7 @@ func (o LogOptions) withDefaults() LogOptions {
 //     advance (see ahead), so the fsync rarely has to commit the file system's journal.
 //  3. publish adds the entries to the ring buffer and advances the bounds, which makes them visible to readers.
 //
-// StoreLogs runs the steps in this order, so readers see only durable entries. StartStore, which the leader uses,
+// StoreLogs runs the steps in this order, so readers see only durable entries. StartStore, for a leader with peers,
 // publishes first and syncs in a goroutine that inherits the writing lock, so replication overlaps the fsync.
 //
 // The invariants are:
@@ -149,8 +149,8 @@ func (o LogOptions) withDefaults() LogOptions {
 //
 // The lock order is truncating, writing, reading. writing serializes the engine, which has internal data races. reading
 // is never held during I/O, so replication and apply can read recent entries during an fsync; only a read that misses
-// the ring buffer takes writing. Truncated segments are unlinked under truncating alone, so that does not block
-// StoreLogs.
+// the ring buffer takes writing. Segments dropped from the front are unlinked under truncating alone, so that does not
+// block StoreLogs.
 type Log struct {
 	dir     string
 	options LogOptions
