@@ -88,17 +88,17 @@ func (o *operation) attempt(ctx context.Context, r *tenure) (raftfsm.Outcome, er
 	case o.hint.Name != "":
 		to := o.hint
 		o.hint = peer.Target{}
-		return o.there(ctx, r, to)
+		return o.forward(ctx, r, to)
 	case !r.known || r.here && !o.group.leading.Load():
 		return raftfsm.Outcome{}, ErrNoLeader
 	case r.here:
-		return o.here(ctx)
+		return o.proposeHere(ctx)
 	}
-	return o.there(ctx, r, r.to())
+	return o.forward(ctx, r, r.to())
 }
 
-// here proposes the command on this node.
-func (o *operation) here(ctx context.Context) (raftfsm.Outcome, error) {
+// proposeHere proposes the command on this node.
+func (o *operation) proposeHere(ctx context.Context) (raftfsm.Outcome, error) {
 	o.p.origin = o.origin
 	if o.grows && !o.admitted {
 		size := int64(len(o.p.command)) + commandOverhead
@@ -115,8 +115,8 @@ func (o *operation) here(ctx context.Context) (raftfsm.Outcome, error) {
 	return o.p.outcome, o.p.err
 }
 
-// there forwards the command to another member, if enough time is left for a response.
-func (o *operation) there(ctx context.Context, r *tenure, to peer.Target) (raftfsm.Outcome, error) {
+// forward sends the command to another member, if enough time is left for a response.
+func (o *operation) forward(ctx context.Context, r *tenure, to peer.Target) (raftfsm.Outcome, error) {
 	call := proposalCall{left: o.ends - o.elapsed() - o.group.timeout/responseShare, grows: o.grows, relay: to == r.via}
 	if call.left <= 0 {
 		o.over = true

@@ -23,12 +23,12 @@ const (
 //
 // All long polls wait in the leader's long-poll queue (package line), which costs no log entry. For a remote leader:
 //
-//  1. The client's node forwards the receive under an operation number (there). If messages are available, the leader
+//  1. The client's node forwards the receive under an operation number. If messages are available, the leader
 //     proposes it.
 //  2. Otherwise the leader parks it and sends newsParked. The client's node retires the number, because a session
 //     allows only 16,384 open numbers and long polls must not be limited by that.
 //  3. When the poll's turn comes, the leader sends newsTurn. The client's node checks that its client is still
-//     connected, and responds with a new number (hear), under which the leader proposes the receive.
+//     connected, and responds with a new number, under which the leader proposes the receive.
 //
 // Step 3 costs a round trip, but without it a client that had just disconnected would hide messages for a full
 // visibility timeout. If the client has gone or its node does not respond, the next poll gets the turn. When the leader
@@ -38,7 +38,7 @@ const (
 //
 //   - A parked receive has no number, so it cannot have been executed and is safe to cancel.
 //   - A receive that may have been executed is resent under the same number, and only the log can decide it.
-//   - Without a leader, a receive times out empty only if some leader saw the queue empty during it (proven).
+//   - Without a leader, a receive times out empty only if some leader saw the queue empty during it.
 //
 // Only the caller's goroutine touches a clientReceive; handleTurn reaches it through a channel. waits.mu is a leaf
 // lock.
@@ -130,10 +130,10 @@ func (r *clientReceive) attempt(ctx context.Context, tenure *tenure) (raftfsm.Ou
 		return raftfsm.Outcome{}, ErrNoLeader
 	case tenure.here:
 		here := r.Poll
-		here.Propose, here.Parked = r.proposeHere, func() { r.isParked(r.origin.Number) }
+		here.Propose, here.Parked = r.proposeHere, func() { r.markParked(r.origin.Number) }
 		return r.line.Receive(ctx, &here)
 	}
-	return r.there(ctx, tenure, to)
+	return r.forward(ctx, tenure, to)
 }
 
 // enlist assigns the receive a session number if it has none. It returns false if no session is open.
@@ -150,9 +150,9 @@ func (r *clientReceive) enlist() bool {
 	return true
 }
 
-// isParked records that the leader found no messages and parked the receive. The given operation number will not be
+// markParked records that the leader found no messages and parked the receive. The given operation number will not be
 // executed, so it is retired.
-func (r *clientReceive) isParked(number uint64) {
+func (r *clientReceive) markParked(number uint64) {
 	r.proven = true
 	if number != 0 && number == r.origin.Number {
 		r.retire(false)
@@ -226,8 +226,8 @@ func (w *waits) find(id uint64) *remoteWait {
 	return w.open[id]
 }
 
-// there forwards the receive to another member and waits for the result.
-func (r *clientReceive) there(ctx context.Context, tenure *tenure, to peer.Target) (raftfsm.Outcome, error) {
+// forward sends the receive to another member and waits for the result.
+func (r *clientReceive) forward(ctx context.Context, tenure *tenure, to peer.Target) (raftfsm.Outcome, error) {
 	if !r.enlist() {
 		return raftfsm.Outcome{}, ErrNoLeader
 	}
@@ -274,7 +274,7 @@ func (v *remoteReceive) await(ctx context.Context) (raftfsm.Outcome, error) {
 		case reply, ok := <-v.pending.Reply():
 			return v.result(v.pending.Result(reply, ok))
 		case news := <-v.wait.news:
-			news.response <- v.hear(news)
+			news.response <- v.handleNews(news)
 			if v.gone || v.isDrained() && v.idle() {
 				return v.leave(context.Canceled)
 			}
@@ -338,13 +338,13 @@ func (v *remoteReceive) result(response []byte, err error) (raftfsm.Outcome, err
 	return outcome, err
 }
 
-// hear handles a notification from the leader. To accept a turn it assigns the receive a new operation number, after
+// handleNews handles a notification from the leader. To accept a turn it assigns the receive a new operation number, after
 // which the receive may be executed.
-func (v *remoteReceive) hear(news turnCall) turnResponse {
+func (v *remoteReceive) handleNews(news turnCall) turnResponse {
 	if news.id != v.id {
 		return turnResponse{} // meant for an earlier user of this pooled wait
 	}
-	v.isParked(news.number)
+	v.markParked(news.number)
 	if news.kind == newsParked {
 		return turnResponse{}
 	}

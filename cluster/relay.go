@@ -11,9 +11,9 @@ import (
 // numbers and long-poll turns still belong to the client's node; the relay only passes them through.
 type relay struct {
 	*gateway
-	from  peer.Target
-	there uint64 // wait ID on the originating member; 0 unless the request is a receive
-	id    uint64 // wait ID on this node
+	from     peer.Target
+	originID uint64 // wait ID on the originating member; 0 unless the request is a receive
+	id       uint64 // wait ID on this node
 }
 
 // relayProposal passes another member's command to the leader and returns the leader's response.
@@ -27,7 +27,7 @@ func (g *gateway) relayProposal(ctx context.Context, from string, call proposalC
 func (g *gateway) relayReceive(ctx context.Context, from peer.Target, call receiveCall, op raftfsm.Operation) []byte {
 	id, wait := g.waits.enter()
 	defer g.waits.leave(id, wait)
-	r := relay{gateway: g, from: from, there: call.id, id: id}
+	r := relay{gateway: g, from: from, originID: call.id, id: id}
 	call.relay, call.id = false, id
 	return r.pass(ctx, peer.MethodReceive, appendReceive(nil, call, op.Origin, op.Command), wait.news)
 }
@@ -47,7 +47,7 @@ func (r *relay) pass(ctx context.Context, method byte, request []byte, news <-ch
 		var response []byte
 		select {
 		case n := <-news:
-			n.response <- r.hear(ctx, n)
+			n.response <- r.handleNews(ctx, n)
 			continue
 		case reply, ok := <-pending.Reply():
 			response, err = pending.Result(reply, ok)
@@ -63,12 +63,12 @@ func (r *relay) pass(ctx context.Context, method byte, request []byte, news <-ch
 	}
 }
 
-// hear passes a long-poll notification from the leader to the client's node.
-func (r *relay) hear(ctx context.Context, news turnCall) turnResponse {
+// handleNews passes a long-poll notification from the leader to the client's node.
+func (r *relay) handleNews(ctx context.Context, news turnCall) turnResponse {
 	if news.id != r.id {
 		return turnResponse{} // meant for an earlier user of this pooled wait
 	}
-	news.id = r.there
+	news.id = r.originID
 	return r.sendTurn(ctx, r.from, news)
 }
 

@@ -69,7 +69,7 @@ func (h *Tails) Open(queue sqs.QueueKey) (*Tail, error) {
 	}
 	t := &Tail{queue: queue, tails: h, steps: make(chan raftfsm.Step, TailBuffer)}
 	h.all = append(h.all, t)
-	h.Machine.Watch(h.hear)
+	h.Machine.Watch(h.onStep)
 	return t, nil
 }
 
@@ -96,9 +96,9 @@ func (h *Tails) Drain(err error) {
 	h.all = nil
 }
 
-// hear is the state machine's watch callback, so it must not block on a slow reader. It drops the step's Content,
+// onStep is the state machine's watch callback, so it must not block on a slow reader. It drops the step's Content,
 // because buffered steps could otherwise pin up to 1 GiB of message bodies.
-func (h *Tails) hear(s raftfsm.Step) {
+func (h *Tails) onStep(s raftfsm.Step) {
 	s.Content = nil
 	h.mu.Lock()
 	defer h.mu.Unlock()
