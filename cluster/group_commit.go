@@ -66,8 +66,8 @@ const (
 //
 // Invariants:
 //
-//   - A lane holds packing from stamping an entry with cluster time until Raft has it, so entries reach Raft in queue
-//     order.
+//   - A lane holds the packing lock from when it stamps an entry with cluster time until Raft has the entry, so entries
+//     reach Raft in queue order.
 //   - One compare-and-swap on proposal.state decides whether a command is packed or withdrawn. A caller that withdraws
 //     its command gets ErrNoLeader, which proves that the command will never be in the log.
 //   - A caller that stops waiting must not touch its proposal again, because a lane may still use it.

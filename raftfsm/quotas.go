@@ -15,6 +15,11 @@ func (m *Machine) quotas(account string) iam.Quotas {
 }
 
 // momentFor returns m.moment() with the account quota that applies to c.
+//
+// Quotas on queues, topics and stored messages are checked during apply, where usage is exact and all replicas agree.
+// The quotas are in iam, which sqs and sns cannot import, so the machine passes them in with each command's Moment.
+// CreateQueue and CreateTopic compare their count with the limit. A send or publish is rejected according to
+// storage_quotas.go, unless it is a duplicate. Request rates are not replicated: awsapi limits them on each node.
 func (m *Machine) momentFor(c sqs.Command) sqs.Moment {
 	at := m.moment()
 	switch c.(type) { //nolint:gochecksumtype // no quota applies to other commands

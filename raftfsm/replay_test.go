@@ -22,10 +22,10 @@ var recordLog = flag.String("record-log", "", "write testdata/logs/NAME.log anew
 // TestReplayOldLogs replays logs that older releases wrote. Each must still be readable and produce the same results
 // and state as it did then. A change of behaviour needs a new state version, with its own log.
 //
-// The v1 digests are those that c823ed7 computes when error texts and read responses are omitted. The log of an
-// unreleased version may be recorded again:
+// The v1 digests are those that c823ed7 computes when error texts and read responses are omitted. Only the log of an
+// unreleased version N may be recorded again:
 //
-//	go test ./raftfsm -run TestReplayOldLogs -record-log v3
+//	go test ./raftfsm -run TestReplayOldLogs -record-log vN
 //
 // A log file is a sequence of entries, each prefixed with its size as a varint. A text file next to it holds the final
 // running digest and the hash of a snapshot taken at the end.

@@ -55,7 +55,12 @@ func (c ReportAttempts) apply(s *State, at Moment) (Result, *Error) {
 }
 
 // settle completes, reschedules or permanently fails the reported delivery, and returns the steps spent on
-// dead-lettering. A success of any attempt completes the delivery. Other verdicts count only for the current attempt.
+// dead-lettering. All retries are decided here, in the state machine, so their schedule survives a failover.
+//
+// The delivery worker only reports a verdict for each attempt. A retryable failure makes the job due again after the
+// next delay of its RetrySchedule, which Outbox.Policy selects. Any other failure, or the end of the schedule, passes
+// the job to failPermanently. A success of any attempt completes the delivery. Other verdicts count only for the
+// current attempt, so a repeated report cannot use up a retry.
 func (s *State) settle(at *Moment, r *Report) (steps int) {
 	o := s.Outbox(r.Subscription)
 	if o == nil {

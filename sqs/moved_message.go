@@ -27,7 +27,7 @@ func (q *fifoQueue) pack(slot uint32) movedMessage {
 	return p
 }
 
-// packUnfiled is like pack, for a message whose group the caller has already removed from the orders with unfile.
+// packUnfiled is like pack, for a message whose group the caller has already unindexed with unfile.
 func (q *fifoQueue) packUnfiled(slot uint32) movedMessage {
 	f := q.fifo
 	p := movedMessage{record: *f.records.at(slot)}

@@ -9,8 +9,8 @@ import (
 )
 
 // collectFindings exports the problems that `holdfast doctor queues` reports, so that alerts use the same rules. For
-// each kind of problem, the first limit resources get their own series regardless of their traffic, because dead-letter
-// queues usually have little.
+// each kind of problem, up to limit resources get their own series. They are not ranked by traffic, because dead-letter
+// queues usually have little traffic.
 func (s *server) collectFindings(out chan<- prometheus.Metric, limit int) {
 	type series struct {
 		kind string

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Counts holds the resource counters of one turn, summed over the nodes.
+// Counts holds the resource counters of one benchmark run, summed over the nodes.
 type Counts struct {
 	AllocatedBytes  float64 // bytes allocated on the Go heap
 	ContextSwitches float64 // voluntary plus involuntary context switches
