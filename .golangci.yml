@@ -75,6 +75,12 @@ linters:
             - {pkg: holdfast.internal/cluster, desc: the state machines are below cluster}
             - {pkg: holdfast.internal/httpapi, desc: the state machines are below httpapi}
             - {pkg: holdfast.internal/wal, desc: the state machines do no I/O}
+        trouble: # findings are computed from given facts, without I/O
+          list-mode: strict
+          files: ["**/trouble/**/*.go", "!$test"]
+          allow: [cmp, crypto/sha256, encoding/json, fmt, iter, maps, slices, strconv, strings, time, unicode/utf16, holdfast.internal]
+          deny:
+            - {pkg: holdfast.internal/wal, desc: trouble does no I/O}
         raftfsm:
           files: ["**/raftfsm/**/*.go", "!$test"]
           deny:
@@ -100,6 +106,15 @@ linters:
           deny:
             - {pkg: holdfast.internal/wal, desc: httpapi reaches the disk through cluster}
             - {pkg: github.com/hashicorp/raft, desc: httpapi reaches raft through cluster}
+        services:
+          files: ["**/internal/services/**/*.go", "!$test"]
+          deny:
+            - {pkg: holdfast.internal/wal, desc: services reach the disk through cluster}
+            - {pkg: github.com/hashicorp/raft, desc: services reach raft through cluster}
+        libraries: # users link whatever these import
+          list-mode: strict
+          files: ["**/work/*.go", "**/holdfasttest/*.go", "**/sigv4/*.go", "**/internal/lib/**/*.go", "!$test"]
+          allow: [$gostd, github.com/aws, holdfast.internal]
         jepsen:
           files: ["**/jepsen/**/*.go"]
           deny:
