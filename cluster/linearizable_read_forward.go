@@ -107,12 +107,12 @@ func (g *gateway) settle(batch []*forwardedRead) {
 		commands[i] = q.command
 	}
 	var response []byte
-	responses := true
+	responding := true
 	for i, q := range batch {
-		if len(response) == 0 && responses {
+		if len(response) == 0 && responding {
 			response = g.askLeader(g.tenure.Load(), commands[i:])
 		}
-		if responses = len(response) > 0; responses {
+		if responding = len(response) > 0; responding {
 			q.outcome, response, q.err = g.decodeReadResponse(response)
 		}
 		close(q.done)

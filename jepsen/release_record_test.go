@@ -14,7 +14,7 @@ import (
 	"holdfast.internal/jepsen/fault"
 )
 
-var recordCommit = flag.String("record", "", "record the data directorys and answers of this `commit` in "+releasesDir)
+var recordCommit = flag.String("record", "", "record the data directories and responses of this `commit` in "+releasesDir)
 
 // recordingTime is the wall clock time while a release is recorded. Cluster time never goes backwards, so a node that
 // opens the data directories before that date resumes from the moment they were written. No visibility timeout, delay
