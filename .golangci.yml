@@ -34,7 +34,7 @@ linters:
       rules:
         state_machines: # sqs, sns and iam are pure, so they import only these
           list-mode: strict
-          files: ["**/pure/**/*.go", "**/sqs/*.go", "**/sns/*.go", "**/iam/*.go", "!$test"]
+          files: ["**/pure/**.go", "**/sqs/*.go", "**/sns/*.go", "**/iam/*.go", "!$test"]
           allow:
             - bytes
             - cmp
@@ -69,7 +69,7 @@ linters:
         state_machine_tests: # covers their tests, too
           list-mode: lax
           allow: [holdfast.internal/httpapi/words] # their scripts show errors as clients see them
-          files: ["**/pure/**/*.go", "**/sqs/*.go", "**/sns/*.go", "**/iam/*.go"]
+          files: ["**/pure/**.go", "**/sqs/*.go", "**/sns/*.go", "**/iam/*.go"]
           deny:
             - {pkg: holdfast.internal/raftfsm, desc: the state machines are below raftfsm}
             - {pkg: holdfast.internal/cluster, desc: the state machines are below cluster}
@@ -77,12 +77,12 @@ linters:
             - {pkg: holdfast.internal/wal, desc: the state machines do no I/O}
         trouble: # findings are computed from given facts, without I/O
           list-mode: strict
-          files: ["**/trouble/**/*.go", "!$test"]
+          files: ["**/trouble/**.go", "!$test"]
           allow: [cmp, crypto/sha256, encoding/json, fmt, iter, maps, slices, strconv, strings, time, unicode/utf16, holdfast.internal]
           deny:
             - {pkg: holdfast.internal/wal, desc: trouble does no I/O}
         raftfsm:
-          files: ["**/raftfsm/**/*.go", "!$test"]
+          files: ["**/raftfsm/**.go", "!$test"]
           deny:
             - {pkg: holdfast.internal/cluster, desc: raftfsm is below cluster}
             - {pkg: holdfast.internal/httpapi, desc: raftfsm is below httpapi}
@@ -90,7 +90,7 @@ linters:
             - {pkg: net$, desc: no I/O below cluster}
             - {pkg: os, desc: no I/O below cluster}
         wal:
-          files: ["**/wal/**/*.go", "!$test"]
+          files: ["**/wal/**.go", "!$test"]
           deny:
             - {pkg: holdfast.internal/sqs, desc: the log holds bytes}
             - {pkg: holdfast.internal/sns, desc: the log holds bytes}
@@ -98,25 +98,25 @@ linters:
             - {pkg: holdfast.internal/cluster, desc: the log holds bytes}
             - {pkg: holdfast.internal/httpapi, desc: the log holds bytes}
         cluster:
-          files: ["**/cluster/**/*.go"]
+          files: ["**/cluster/**.go"]
           deny:
             - {pkg: holdfast.internal/httpapi, desc: cluster does not know the AWS wire formats}
         httpapi:
-          files: ["**/httpapi/**/*.go"]
+          files: ["**/httpapi/**.go"]
           deny:
             - {pkg: holdfast.internal/wal, desc: httpapi reaches the disk through cluster}
             - {pkg: github.com/hashicorp/raft, desc: httpapi reaches raft through cluster}
         services:
-          files: ["**/internal/services/**/*.go", "!$test"]
+          files: ["**/internal/services/**.go", "!$test"]
           deny:
             - {pkg: holdfast.internal/wal, desc: services reach the disk through cluster}
             - {pkg: github.com/hashicorp/raft, desc: services reach raft through cluster}
         libraries: # users link whatever these import
           list-mode: strict
-          files: ["**/work/*.go", "**/holdfasttest/*.go", "**/sigv4/*.go", "**/internal/lib/**/*.go", "!$test"]
+          files: ["**/work/*.go", "**/holdfasttest/*.go", "**/sigv4/*.go", "**/internal/lib/**.go", "!$test"]
           allow: [$gostd, github.com/aws, holdfast.internal]
         jepsen:
-          files: ["**/jepsen/**/*.go"]
+          files: ["**/jepsen/**.go"]
           deny:
             - {pkg: holdfast.internal/sqs, desc: the harness sees HTTP only}
             - {pkg: holdfast.internal/sns, desc: the harness sees HTTP only}

@@ -12,7 +12,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"math/big"
-	"net"
+	"net" //nolint:depguard // only to parse an IP address for a certificate
 	"slices"
 	"time"
 
