@@ -3,5 +3,5 @@
 // Package importer sends the records to a broker.
 //
 // Unlike a snapshot, an export contains only what the public API can recreate, under that API's names, so it does not
-// depend on the state version. docs/migrating.md describes the format.
+// depend on the state version. docs/formats.md describes the format.
 package export

@@ -6,7 +6,7 @@ import "fmt"
 const Format = 1
 
 // ImportHeader is the HTTP header that marks a request as part of an import. The broker then accepts anything that its
-// state can hold, including values that the API normally rejects. docs/migrating.md lists the differences.
+// state can hold, including values that the API normally rejects. docs/export.md lists the differences.
 const ImportHeader = "X-Holdfast-Import"
 
 // Record is one line of an export: a *Header, *Queue, *Message, *Topic, *Subscription, *Gap or *End, as identified by

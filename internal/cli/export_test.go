@@ -37,7 +37,7 @@ func exported(t *testing.T, code int, args ...string) string {
 	return string(data)
 }
 
-// notCarried matches the records and fields that an import does not preserve, according to docs/migrating.md.
+// notCarried matches the records and fields that an import does not preserve, according to docs/export.md.
 var notCarried = regexp.MustCompile(`(?m)^\{"type":"(export|omitted|end)".*\n|^.*"protocol":"(http|email).*\n|` +
 	`"(message_id|state|sent_ms|available_ms|receive_count|moved_from|sender_id|deduplication_id)":[^,]*,`)
 

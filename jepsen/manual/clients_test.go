@@ -16,9 +16,8 @@ func TestClientsPage(t *testing.T) {
 	p := open(t, "clients.md")
 	aws, checkout := tool.Path(t, "aws"), tool.Checkout(t)
 
-	p.UseAWS(aws)
-	p.Run("holdfast serve")
-	testenv.Contains(t, p.Run("create-queue"), "/hello")
+	useAWS(t, p)
+	serve(p)
 	p.StandIn("python", fmt.Sprintf("exec %q", filepath.Join(filepath.Dir(aws), "python"))) // the AWS CLI's Python has boto3
 	testenv.Contains(t, p.Shell("python <<'END'\n"+sampleProgram(t, "clients.md", "python")+"END"), "world")
 
@@ -40,6 +39,11 @@ go() { [[ $* == "mod tidy" ]] || command go "$@"; }
 		t.Errorf("the user's test: %v\n%s", err, output)
 	}
 
+	p.Shell("echo 'queues: {hello: {}}' > resources.yaml\nholdfast serve --resources resources.yaml")
+	p.Server("n1").AwaitReady()
+	testenv.Contains(t, p.Run("_localstack"), strings.Split(submatch(t, `(?s)(\{"services".*?)\n`+"```", pageText(t, "clients.md")), "\n")...)
+	p.Server("n1").Stop()
+
 	p.Run("--cors-origin")
 	p.Server("n1").AwaitReady()
 	testenv.Contains(t, p.Run("curl"), "Access-Control-Allow-Origin: http://", "ListQueuesResponse")
@@ -49,7 +53,12 @@ go() { [[ $* == "mod tidy" ]] || command go "$@"; }
 // sampleProgram returns the page's first fenced code block in the given language.
 func sampleProgram(t *testing.T, page, language string) string {
 	t.Helper()
+	return submatch(t, "(?s)```"+language+"\n(.*?)```", pageText(t, page))
+}
+
+func pageText(t *testing.T, page string) string {
+	t.Helper()
 	markdown, err := os.ReadFile(filepath.Join(tool.Checkout(t), "docs", page))
 	testenv.Must(t, err)
-	return submatch(t, "(?s)```"+language+"\n(.*?)```", string(markdown))
+	return string(markdown)
 }

@@ -15,7 +15,6 @@ func TestDeadLettersPage(t *testing.T) {
 	testenv.Must(t, err)
 	p.Shell(submatch(t, "bin/(holdfast queue create .+)", string(readme))) // the page assumes that the quick start was run
 	p.Run("--dead-letter-queue")
-	testenv.Contains(t, p.Run("order-17"), "1 of 1 moved", "Received and deleted 1 message.")
 	send := func(queue, body string) (id string) {
 		return submatch(t, "<MessageId>(.+)</MessageId>", call(p, "SendMessage&QueueUrl="+queue+"&MessageBody="+body))
 	}
@@ -28,6 +27,12 @@ func TestDeadLettersPage(t *testing.T) {
 	testenv.Contains(t, p.Run("peek"), id, "second")
 	testenv.Contains(t, p.Run("find"), "second")
 	p.Replace("5fea7756-0ea4-451a-a703-a558b933e274", id)
+	p.Run("redrive")
+	testenv.Contains(t, p.Shell("holdfast queue peek orders"), "first", "second")
+	send("dead", "stray")
+	p.Run("--to")
+	testenv.Contains(t, p.Shell("holdfast queue peek other"), "stray")
+
 	testenv.Contains(t, p.Run("trace"), "sent", "received", "moved")
 
 	tail := p.Start("tail")
@@ -36,12 +41,6 @@ func TestDeadLettersPage(t *testing.T) {
 		return strings.Contains(tail.Output(), "sent")
 	})
 	tail.Stop()
-	p.Shell("holdfast queue purge orders")
 
-	p.Run("redrive")
-	testenv.Contains(t, p.Shell("holdfast queue peek orders"), "first", "second")
-	send("dead", "stray")
-	p.Run("--to")
-	testenv.Contains(t, p.Shell("holdfast queue peek other"), "stray")
 	testenv.Contains(t, p.Run("purge"), "purged queue dead")
 }

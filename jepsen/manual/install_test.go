@@ -6,7 +6,7 @@ func TestInstallPage(t *testing.T) {
 	p := open(t, "install.md")
 	// The tests in packaging/test/install run these blocks.
 	for _, words := range []string{
-		"make run", "make packages", "tar -xzf", "dpkg --install", "dpkg --purge", "rpm --upgrade", "rpm --erase",
+		"make run", "tar -xzf", "dpkg --install", "dpkg --purge", "rpm --upgrade", "rpm --erase",
 		"systemctl enable", "docker run", "skopeo copy",
 	} {
 		p.Take(words)

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"holdfast.internal/internal/testutil/testenv"
-	"holdfast.internal/jepsen/manual"
 )
 
 func TestMigratingPage(t *testing.T) {
@@ -25,31 +24,4 @@ func TestMigratingPage(t *testing.T) {
 	attributes := p.Shell("curl -fsS http://127.0.0.1:9324/000000000000/orders -d Action=GetQueueAttributes -d AttributeName.1=All")
 	testenv.Contains(t, attributes, "arn:aws:sqs:elasticmq:000000000000:orders")
 	p.Server("n1").Stop()
-
-	exportAndImport(t, p)
-}
-
-func exportAndImport(t *testing.T, p *manual.Page) {
-	t.Helper()
-	p.Shell("unset AWS_DEFAULT_REGION")
-	p.Shell(`holdfast serve --data /var/lib/holdfast
-holdfast serve --node target --data /var/lib/target --listen 10.0.0.2:4566 --admin 10.0.0.2:4567 --region eu-west-1`)
-	p.Server("n1").AwaitReady()
-	p.Server("target").AwaitReady()
-	p.Shell(`cat > seed.jsonl <<'END'
-{"type":"export","format":1,"region":"us-east-1","account":"000000000000"}
-{"type":"queue","account":"000000000000","queue":"orders"}
-{"type":"message","account":"000000000000","queue":"orders","body":"two pizzas"}
-{"type":"queue","account":"000000000000","queue":"scratch"}
-{"type":"message","account":"000000000000","queue":"scratch","body":"a note"}
-{"type":"end"}
-END
-holdfast import seed.jsonl`)
-
-	testenv.Contains(t, p.Run("export --admin"), "exported queues: 2, messages: 2")
-	p.Server("n1").Kill()
-	testenv.Contains(t, p.Run("rescued.jsonl"), "exported queues: 2, messages: 2")
-	testenv.Contains(t, p.Run("import wanted.jsonl"), "the file was edited", "imported queues: 1, messages: 1")
-	p.Run("import small.jsonl")
-	testenv.Contains(t, p.Shell("holdfast export --admin 10.0.0.2:4567"), "two pizzas", `"base64":"AAEC"`, "queues: 2, messages: 2")
 }

@@ -3,7 +3,6 @@ package manual_test
 import (
 	"os"
 	"regexp"
-	"strings"
 	"testing"
 
 	"holdfast.internal/internal/testutil/testenv"
@@ -19,5 +18,4 @@ func TestResourcesPage(t *testing.T) {
 	testenv.Contains(t, p.Run("holdfast apply"), "dry run: 2 to create", shown[0][1])
 	testenv.Contains(t, p.Run("scheduleGroups"), "create rule shop/large-orders", "create schedule default/weekday-report")
 	testenv.Contains(t, p.RunExit("60s", 2), shown[1][1])
-	testenv.Contains(t, p.Run("_localstack"), strings.Split(shown[2][1], "\n")...)
 }

@@ -31,7 +31,7 @@ func call(p *manual.Page, form string) string {
 	return p.Shell("curl -sS --fail-with-body --aws-sigv4 aws:amz:us-east-1:sqs --user any:any http://127.0.0.1:4566 -d 'Action=" + form + "'")
 }
 
-// useAWS gives the page the AWS CLI, with the environment of the quick start.
+// useAWS gives the page the AWS CLI, with the credentials of the tutorial.
 func useAWS(t *testing.T, p *manual.Page) {
 	t.Helper()
 	p.UseAWS(tool.Path(t, "aws"))

@@ -3,6 +3,6 @@
 //
 // A [Ledger] is part of the replicated state. raftfsm feeds it the events of sqs and sns. It keeps cluster-wide
 // [Totals], which never decrease, and a [Record] for each queue or topic and [Cause] until [Window] has passed without
-// another drop. Package trouble turns the records into findings. docs/guarantees.md lists every way in which a message
+// another drop. Package trouble turns the records into findings. docs/findings.md lists every way in which a message
 // can be dropped.
 package loss

@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// blocks holds the code blocks of docs/install.md.
+// blocks holds the code blocks of docs/install.md, and the one of docs/development.md that builds the packages.
 type blocks struct {
 	source, build, archive                       string
 	installDeb, removeDeb, installRPM, removeRPM string
@@ -24,7 +24,7 @@ func page(t *testing.T) blocks {
 	p := manual.Open(t, "../../../docs/install.md", "holdfast")
 	take := func(words string) string { return native(p.Take(words)) }
 	b := blocks{
-		source: take("make run"), build: take("make packages"), archive: take("holdfast serve"),
+		source: take("make run"), build: native(blockWith(t, "docs/development.md", "--check SHA256SUMS")), archive: take("holdfast serve"),
 		installDeb: take("dpkg --install"), removeDeb: take("dpkg --purge"),
 		installRPM: take("rpm --upgrade"), removeRPM: take("rpm --erase"),
 		service: take("systemctl enable"), docker: take("docker run"), publish: take("skopeo copy"),
@@ -38,11 +38,17 @@ func page(t *testing.T) blocks {
 func (m *machine) quickStart() {
 	m.t.Helper()
 	m.provide("aws")
-	for text := range strings.SplitSeq(read(m.t, tool.Checkout(m.t), "README.md"), "```") {
-		if _, block, _ := strings.Cut(text, "\n"); strings.Contains(block, "sqs receive-message") {
-			testenv.Contains(m.t, m.run(block), `"Body": "world"`)
-			return
+	testenv.Contains(m.t, m.run(blockWith(m.t, "README.md", "sqs receive-message")), `"Body": "world"`)
+}
+
+// blockWith returns the first shell block of a page that contains words.
+func blockWith(t *testing.T, path, words string) string {
+	t.Helper()
+	for text := range strings.SplitSeq(read(t, tool.Checkout(t), path), "```") {
+		if block, ok := strings.CutPrefix(text, "sh\n"); ok && strings.Contains(block, words) {
+			return block
 		}
 	}
-	m.t.Fatal("README.md receives no message")
+	t.Fatalf("%s has no block with %q", path, words)
+	return ""
 }
