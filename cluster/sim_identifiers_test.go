@@ -45,7 +45,7 @@ func (s *simIdentifiers) noteDelivery(l *simLoad, o history.Operation, d history
 	name, _ := history.ParseBody(d.Body) // the checkers report a corrupt body
 	body := fmt.Sprintf("body %s.%d.%d", name.Run, name.Process, name.Counter)
 	s.note(fmt.Sprintf("receipt %d/%d of queue %s", r.Incarnation, r.Sequence, o.Queue), body)
-	// docs/backup.md documents this exception: a topic message that a recovery found in an uncommitted entry may reuse
+	// docs/formats.md documents this exception: a topic message that a recovery found in an uncommitted entry may reuse
 	// the MessageId and SequenceNumber of a lost message.
 	if l.recovered && o.Kind == history.Collect && name.Run != l.name {
 		return

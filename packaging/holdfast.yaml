@@ -13,15 +13,15 @@ admin: 127.0.0.1:4567
 #root-secret-key-file: /etc/holdfast/root.secret
 
 # Encryption at rest. Set these before the first start. If you lose the key, you lose
-# the data. See docs/security.md.
+# the data. See docs/encryption.md.
 #master-key-file: /etc/holdfast/master.key
 #encrypt: true
 
-# TLS for the AWS APIs. See docs/security.md.
+# TLS for the AWS APIs. See docs/encryption.md.
 #tls-cert: /etc/holdfast/api.crt
 #tls-key: /etc/holdfast/api.key
 
-# TLS for the admin port. See docs/admin-port.md.
+# TLS for the admin port. See docs/encryption.md.
 #admin-tls-cert: /etc/holdfast/admin.crt
 #admin-tls-key: /etc/holdfast/admin.key
 

@@ -1,6 +1,6 @@
 // Package backup writes, verifies and restores backup files, and creates them on a schedule.
 //
-// A backup is a header, a snapshot in the form that members send to each other, and a checksum; docs/backup.md has the
+// A backup is a header, a snapshot in the form that members send to each other, and a checksum; docs/formats.md has the
 // format. Everything is streamed. Only Verify and Restore, which do not run in a node, hold the state in memory, and
 // message bodies are never held.
 //

@@ -1,15 +1,8 @@
 package manual_test
 
 import (
-	"bytes"
-	"encoding/base64"
-	"encoding/hex"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"holdfast.internal/internal/testutil/testenv"
@@ -19,10 +12,8 @@ import (
 func TestIdentitiesPage(t *testing.T) {
 	p := open(t, "identities.md")
 	p.Section(t, "Users and access keys", testUsers)
-	p.Section(t, "Policies", testPolicies)
 	p.Section(t, "Accounts", testAccounts)
 	p.Section(t, "The IAM API", testIAMAPI)
-	p.Section(t, "The master key", testMasterKey)
 }
 
 // serveWithRootKey starts a node that authenticates all requests, and exports its root key.
@@ -37,12 +28,6 @@ func testUsers(t *testing.T, p *manual.Page) {
 	testenv.Contains(t, p.Run("user add"), "allowed by statement 1 of policy send-orders")
 	testenv.Contains(t, p.Shell("! env $(cat checkout.env) holdfast queue list"), "user/checkout is not authorized to perform: holdfast:Read")
 	testenv.Contains(t, p.Run("identities apply"), "changes made: 5", "remove user 000000000000/checkout", `"name": "checkout"`)
-}
-
-func testPolicies(t *testing.T, p *manual.Page) {
-	p.Shell("holdfast serve")
-	testenv.Contains(t, p.Run("policy check"), "allowed by statement 1", "SendToOwn")
-	testenv.Contains(t, p.Shell("holdfast policy check shop sqs:SendMessage shop-orders || echo ended with $?"), "no identity-based policy", "ended with 1")
 }
 
 func testAccounts(t *testing.T, p *manual.Page) {
@@ -64,8 +49,6 @@ func signedCall(p *manual.Page, key, service, action string) string {
 	return p.Shell(fmt.Sprintf(`curl -s -i --user "%s" --aws-sigv4 aws:amz:us-east-1:%s http://127.0.0.1:4566 -d 'Action=%s'`, key, service, action))
 }
 
-const rootKey = "root:$(cat /etc/holdfast/root.secret)"
-
 func madeKey(t *testing.T, response string) (id, secret string) {
 	t.Helper()
 	match := regexp.MustCompile(`<AccessKeyId>(\w+)<.*<SecretAccessKey>(.{40})<`).FindStringSubmatch(response)
@@ -73,92 +56,4 @@ func madeKey(t *testing.T, response string) (id, secret string) {
 		t.Fatalf("no key in %s", response)
 	}
 	return match[1], match[2]
-}
-
-// filesWith returns the files under directory that contain text, whether plain, hex-encoded or base64-encoded.
-func filesWith(t *testing.T, directory, text string) (names []string) {
-	t.Helper()
-	spellings := []string{text, hex.EncodeToString([]byte(text))}
-	for shift := range 3 {
-		spellings = append(spellings, base64.StdEncoding.EncodeToString([]byte(text[shift:shift+18])))
-	}
-	testenv.Must(t, filepath.WalkDir(directory, func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		data, err := os.ReadFile(name)
-		for _, spelling := range spellings {
-			if bytes.Contains(data, []byte(spelling)) {
-				names = append(names, name)
-			}
-		}
-		return err
-	}))
-	return names
-}
-
-// keepTraces makes valid and invalid requests with key, saves all the node's diagnostic output in /var, and stops the
-// node.
-func keepTraces(t *testing.T, p *manual.Page, key string) {
-	t.Helper()
-	responses := signedCall(p, key, "sqs", "CreateQueue&QueueName=q") + signedCall(p, key, "iam", "ListUsers") +
-		signedCall(p, key+"x", "sqs", "ListQueues") + signedCall(p, rootKey, "iam", "ListAccessKeys&UserName=app")
-	testenv.Contains(t, responses, "<QueueUrl>", "AccessDenied", "SignatureDoesNotMatch", "<AccessKeyMetadata>")
-	testenv.Contains(t, p.Shell(`for page in status settings metrics identities debug/pprof/{cmdline,heap?debug=1,goroutine?debug=2}; do
-  curl -sf "http://127.0.0.1:4567/$page" >> /var/pages
-done
-holdfast snapshot save /var/first.backup
-holdfast export --output /var/export`), "tokens are not exported")
-	server := p.Server("n1")
-	server.Stop()
-	dump := p.Shell("holdfast wal dump /var/lib/holdfast")
-	testenv.Contains(t, dump, `"AddKey"`)
-	testenv.Must(t, os.WriteFile(p.Path("/var/told"), []byte(responses+dump+server.Output()), 0o600))
-}
-
-func testMasterKey(t *testing.T, p *manual.Page) {
-	p.Shell("mkdir -p /etc/holdfast /var; export HOLDFAST_LOG_LEVEL=debug HOLDFAST_AUDIT_LOG=/var/audit.log")
-	p.Run("holdfast serve")
-	server := p.Server("n1")
-	server.AwaitReady()
-	signedCall(p, rootKey, "iam", "CreateUser&UserName=app")
-	signedCall(p, rootKey, "iam", "AttachUserPolicy&UserName=app&PolicyArn=arn:aws:iam::aws:policy/AmazonSQSFullAccess")
-	id, secret := madeKey(t, signedCall(p, rootKey, "iam", "CreateAccessKey&UserName=app"))
-	key := id + ":" + secret
-
-	keepTraces(t, p, key)
-	t.Run("case 60: no secret is found", func(t *testing.T) {
-		testenv.Contains(t, fmt.Sprint(filesWith(t, p.Path("/var"), id)), "lib/holdfast", "first.backup", "audit.log", "pages", "told")
-		for _, text := range append(strings.Fields(p.Shell("cat /etc/holdfast/*")), secret) {
-			if found := filesWith(t, p.Path("/var"), text); found != nil {
-				t.Errorf("%s is in %q", text, found)
-			}
-		}
-	})
-
-	oldKey := p.Shell("chmod 640 /etc/holdfast/master.key; cat /etc/holdfast/master.key")
-	p.Run("master.next")
-	server.Start()
-	server.AwaitReady()
-	testenv.Contains(t, p.Shell("holdfast status"), "not yet re-encrypted with")
-	testenv.Contains(t, p.Run("settings reseal"), "re-encrypted: 1")
-	p.Run("sed -i")
-	testenv.Contains(t, p.Shell("cat /etc/holdfast/master.retired"), oldKey)
-	testenv.Contains(t, p.Shell("ls -l /etc/holdfast/master.key"), "-rw-r-----") // checks the mode instead of the owner, which only root can change
-	server.Stop()
-	server.Start()
-	server.AwaitReady()
-	testenv.Contains(t, signedCall(p, key, "sqs", "ListQueues"), "<QueueUrl>")
-
-	// The backup needs the master key that is now lost.
-	server.Stop()
-	p.Shell("rm -r /var/lib/holdfast; holdfast snapshot restore /var/first.backup --data /var/lib/holdfast")
-	server.Start()
-	p.Await("the warning", func() bool { return strings.Contains(server.Output(), "secrets are encrypted with master key") })
-	testenv.Contains(t, signedCall(p, key, "sqs", "ListQueues"), "503", "lacks the master key")
-	testenv.Contains(t, p.Shell("curl -s -i http://127.0.0.1:4566/health/ready"), "503", "and this node has")
-	p.Shell("holdfast key remove " + id)
-	server.AwaitReady()
-	id, secret = madeKey(t, signedCall(p, rootKey, "iam", "CreateAccessKey&UserName=app"))
-	testenv.Contains(t, signedCall(p, id+":"+secret, "sqs", "ListQueues"), "<QueueUrl>")
 }
