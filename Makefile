@@ -72,7 +72,7 @@ fmt: $(LINTER)
 ## docs: regenerate the generated tables in docs/
 docs:
 	HOLDFAST_REWRITE=1 $(GO) test -count=1 -p 1 -run '^TestDocs' ./packaging/test/containers ./internal/cli ./httpapi ./httpapi/admin ./internal/services/lambda/lambdaadmin \
-		./internal/services/cloudwatch/cloudwatchadmin ./internal/services/eventbridge/eventsadmin ./internal/services/eventbridge/scheduleradmin
+		./internal/services/cloudwatch/cloudwatchadmin ./internal/services/eventbridge/eventsadmin ./internal/services/eventbridge/scheduleradmin ./jepsen/ledger
 
 ## packages: build the archives, deb, rpm, image and chart in dist/ (subset: ARGS='-arch amd64 -only deb')
 packages:

@@ -43,7 +43,7 @@ const (
 	simHangLimit = 5 * time.Minute
 )
 
-// TestSimulation runs clusters under random faults in virtual time; see docs/development.md. Each
+// TestSimulation runs clusters under random faults in virtual time; see docs/simulation.md. Each
 // seed has a process of its own, so that a panic or a hang is reported with its seed and trace.
 func TestSimulation(t *testing.T) {
 	if seed, err := strconv.ParseUint(os.Getenv(simSeedVariable), 10, 64); err == nil {

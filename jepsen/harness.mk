@@ -61,8 +61,8 @@ mutate:
 mutants:
 	$(timed) $(GO) run ./jepsen/mutants $(ARGS)
 
-## ledger: regenerate the table in docs/ledger.md from jepsen/ledger.jsonl
+## ledger: regenerate the table in docs/harness.md from jepsen/ledger.jsonl
 ledger:
-	$(GO) run ./cmd/holdfast jepsen ledger jepsen/ledger.jsonl --write docs/ledger.md
+	HOLDFAST_REWRITE=1 $(GO) test -count=1 -run '^TestDocs' ./jepsen/ledger
 
 .PHONY: kills hosts cluster-tests test-cluster sim harness soak elasticmq record mutate mutants ledger

@@ -1,4 +1,4 @@
-// Package sqs is the queue half of the replicated state machine.
+// Package sqs is the part of the replicated state machine that holds queues.
 //
 // It is a pure function: State.Apply takes a Moment (cluster time and the replicated rules) and a command, and returns
 // a result and events. It starts no goroutines, takes no locks, does no I/O, reads no clock and uses no randomness, so

@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// TestMemory limits the heap bytes that the index uses per message or queue. See docs/performance.md for measurements.
+// TestMemory limits the heap bytes that the index uses per message or queue. See docs/sizing.md for measurements.
 func TestMemory(t *testing.T) {
 	if testenv.Race {
 		testenv.LeaveTo(t, "test") // the race detector changes the sizes

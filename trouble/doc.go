@@ -1,5 +1,5 @@
 // Package trouble diagnoses problems with nodes, queues and topics. It is pure: it turns facts into findings, with no
-// clock and no I/O. docs/troubleshooting.md describes the rules for operators.
+// clock and no I/O. docs/findings.md describes the rules for operators.
 //
 // [Examine] checks [Facts] against all rules and returns a [Report], and [Report.Select] returns the findings that one
 // caller asks for. A rule only records that it matched. The text and suggested command are generated on selection, so a

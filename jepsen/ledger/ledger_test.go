@@ -1,14 +1,18 @@
 package ledger
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"holdfast.internal/jepsen/checker"
+	doctable "holdfast.internal/jepsen/manual/table"
 	"holdfast.internal/jepsen/report"
 )
 
@@ -37,9 +41,12 @@ func TestDocsShowTheLedger(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(textOf(t, "../../docs/ledger.md"), Table(entries)) {
-		t.Error("docs/ledger.md is not the sum of jepsen/ledger.jsonl: run make ledger")
+	var rows [][]string
+	for _, row := range regexp.MustCompile(`(?m)^\| (\w.*?) +\| +(.*) \|$`).FindAllStringSubmatch(Table(entries), -1) {
+		rows = append(rows, row[1:])
 	}
+	versions := slices.Sorted(maps.Keys(sum(entries).versions))
+	doctable.Check(t, "../../docs/harness.md", "ledger", append(rows, []string{"Version", strings.Join(versions, ", ")}))
 }
 
 func TestTable(t *testing.T) {

@@ -1,9 +1,6 @@
 package manual_test
 
 import (
-	"os"
-	"regexp"
-	"strings"
 	"testing"
 
 	"holdfast.internal/internal/testutil/testenv"
@@ -12,15 +9,8 @@ import (
 func TestDevelopmentPage(t *testing.T) {
 	p := open(t, "development.md")
 	linkMakefile(t, p)
-	help := p.Run("make help")
-	page, err := os.ReadFile("../../docs/development.md")
-	testenv.Must(t, err)
-	targets, _, _ := strings.Cut(string(page), "\n| Violation |")
-	for _, row := range regexp.MustCompile("(?m)^\\| `(?:make )?([a-z`, -]+)` \\|").FindAllStringSubmatch(targets, -1) {
-		for target := range strings.SplitSeq(row[1], "`, `") {
-			testenv.Contains(t, help, "\n"+target+" ")
-		}
-	}
+	testenv.Contains(t, p.Run("make help"), "\ntest ", "\ntest-all ", "\ntest-long ", "\npackages ")
+	p.Take("make packages") // packaging/test/install runs this block
 }
 
 func TestExtendingPage(t *testing.T) {

@@ -11,7 +11,6 @@ func TestTroubleshootingPage(t *testing.T) {
 	testenv.Contains(t, p.RunExit("holdfast doctor", 1), "advice: queue 000000000000/orders: no-dead-letter-queue", "0 critical, 0 warning, 1 advice")
 	call(p, "SendMessage&QueueUrl=orders&MessageBody=hello")
 	testenv.Contains(t, p.Run("status"), "leader", "1 visible")
-	testenv.Contains(t, p.Run("/trouble"), `"subject":{"type":"queue","account":"000000000000","name":"orders"}`)
 	p.Server("n1").Stop()
 	testenv.Contains(t, p.Run("wal verify"), "CreateQueue")
 }

@@ -95,7 +95,7 @@ func installed(tools string, ids []string) ([]broker, error) {
 	for n, id := range ids {
 		i := slices.IndexFunc(peers, func(b broker) bool { return b.id == id })
 		if i < 0 || slices.Contains(ids[:n], id) {
-			return nil, fmt.Errorf("peer %q: must be one of those in docs/performance.md, named once, after the flags", id)
+			return nil, fmt.Errorf("peer %q: must be one of those in jepsen/bench/README.md, named once, after the flags", id)
 		}
 		pins, err := os.ReadFile(filepath.Join(tools, id, "pins"))
 		if err != nil {

@@ -1,5 +1,5 @@
 // Command peers benchmarks Holdfast in alternation with other brokers and SQS emulators, which install.sh installs
-// (make bench-peers). docs/performance.md describes the method and settings. The command is a separate module, so that
+// (make bench-peers). ../README.md describes the method and settings. The command is a separate module, so that
 // Holdfast does not depend on the RabbitMQ and NATS clients.
 package main
 

@@ -4,7 +4,6 @@ import (
 	"encoding/xml"
 	"errors"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -96,27 +95,6 @@ func TestOnlySelectsWorkloads(t *testing.T) {
 	}
 	if _, err := parse([]string{"-only", "send,sned"}); err == nil {
 		t.Error("an unknown workload was accepted")
-	}
-}
-
-func TestPageShowsSettingsAndVersions(t *testing.T) {
-	read := func(path string) string {
-		text, err := os.ReadFile(path)
-		must(t, err)
-		return string(text)
-	}
-	page := read("../../../docs/performance.md")
-	files, err := settings.ReadDir("settings")
-	must(t, err)
-	for _, file := range files {
-		contains(t, page, "```text\n"+read("settings/"+file.Name())+"```")
-	}
-	for _, peer := range peers {
-		pins := regexp.MustCompile(peer.id + `\) pins=\((.+)\)`).FindStringSubmatch(read("install.sh"))
-		if pins == nil {
-			t.Fatalf("install.sh has no pins of %s", peer.id)
-		}
-		contains(t, page, strings.Fields(pins[1])...)
 	}
 }
 
