@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -169,6 +170,7 @@ func lastingResponse(t *testing.T, b caller, r request) response {
 	a, err := b.do(r)
 	testenv.Must(t, err)
 	a.Body = fleeting.ReplaceAllString(a.Body, "${1}0")
+	a.Body = strings.ReplaceAll(a.Body, `,"LogAlarms":[]`, "") // a member that older releases lack
 	return a
 }
 

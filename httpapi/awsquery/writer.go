@@ -73,8 +73,10 @@ func Party(sender bool) string {
 func AppendFault(buf []byte, namespace string, f Fault) []byte {
 	buf = append(append(append(buf, header...), `<ErrorResponse xmlns="`...), namespace...)
 	buf = append(append(append(buf, `"><Error><Type>`...), Party(f.Sender)...), `</Type><Code>`...)
-	buf = append(AppendText(buf, f.Code), `</Code><Message>`...)
-	buf = append(AppendText(buf, f.Message), `</Message>`...)
+	buf = append(AppendText(buf, f.Code), `</Code>`...)
+	if f.Message != "" {
+		buf = append(AppendText(append(buf, `<Message>`...), f.Message), `</Message>`...)
+	}
 	if f.Detail {
 		buf = append(buf, `<Detail/>`...)
 	}

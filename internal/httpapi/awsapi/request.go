@@ -222,10 +222,11 @@ func (r *Request) finish() {
 		setBody(response, r.endResponse())
 	}
 	h := &response.Header
-	if len(h.ContentType()) == 0 {
+	isCBOR := r.Format == rpcCBOR{}
+	if len(h.ContentType()) == 0 && (!isCBOR || len(response.Body()) > 0) { // that protocol forbids a type without a body
 		h.SetContentType(r.contentType())
 	}
-	if r.Format == (rpcCBOR{}) {
+	if isCBOR {
 		h.Set(headerProtocol, cborProtocol)
 	}
 	h.SetBytesV("x-amzn-RequestId", r.id[:])

@@ -100,6 +100,7 @@ class Alarms(TestCase):
         with self.assertRaisesRegex(self.cloudwatch.exceptions.ClientError, "PutCompositeAlarm"):
             self.cloudwatch.put_composite_alarm(AlarmName=name, AlarmRule="TRUE")
         response = self.cloudwatch.describe_alarms(AlarmNames=[name])
+        self.assertEqual(response.pop("LogAlarms", []), [])  # older versions of botocore do not know this member
         self.assertEqual(content(response), {"CompositeAlarms": [], "MetricAlarms": []})
 
     def test_filters_and_pages(self) -> None:

@@ -61,6 +61,7 @@ func describeAlarms(r *awsapi.Request) (err error) {
 	out := awsshape.Write(r)
 	writeAlarms(r, page.Alarms)
 	out.Texts("CompositeAlarms", nil)
+	out.Texts("LogAlarms", nil)
 	if page.More {
 		out.Text("NextToken", awsapi.PageToken(scope, page.Alarms[len(page.Alarms)-1].Name))
 	}

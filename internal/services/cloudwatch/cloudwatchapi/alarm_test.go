@@ -111,7 +111,7 @@ func (f *fixture) notifications() (messages []sns.Message) {
 func TestAlarmIsDescribedAsItWasPut(t *testing.T) {
 	const noLists = `"OKActions":[],"AlarmActions":[],"InsufficientDataActions":[],"Dimensions":[],"ActionsEnabled":true`
 	startWithoutEvaluator(t).eachProtocol(func(f *fixture) {
-		f.expect("DescribeAlarms", `{}`, `{"MetricAlarms":[],"CompositeAlarms":[]}`)
+		f.expect("DescribeAlarms", `{}`, `{"MetricAlarms":[],"CompositeAlarms":[],"LogAlarms":[]}`)
 		for _, members := range []string{
 			onMetric + "," + condition,
 			onMetric + `,"AlarmDescription":"<ä>\n","ActionsEnabled":false,` + pageOnAll + `,"Unit":"Count","Period":300,` +
@@ -230,7 +230,7 @@ func TestSetAlarmStateErrors(t *testing.T) {
 		status    int
 	}{{jsonProtocol, "", http.StatusBadRequest}, {jsonProtocol, "true", http.StatusNotFound}, {queryProtocol, "", http.StatusNotFound}} {
 		got := f.in(c.protocol).call("SetAlarmState", stateInput("unknown", "OK"), "x-amzn-query-mode", c.queryMode)
-		if got.status != c.status || got.code != "ResourceNotFound" || got.message != "" {
+		if got.status != c.status || got.code != "ResourceNotFound" || strings.Contains(strings.ToLower(string(got.body)), "message") {
 			t.Errorf("%+v: got %d %s", c, got.status, got.body)
 		}
 	}

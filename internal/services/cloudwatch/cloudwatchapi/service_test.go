@@ -92,3 +92,20 @@ func TestThereAreNoLogGroups(t *testing.T) {
 		}
 	}
 }
+
+func TestCBORResponseWithoutOutputHasNoContentType(t *testing.T) {
+	f := startWithoutEvaluator(t).in(cborProtocol)
+	got := f.call("EnableAlarmActions", `{"AlarmNames":["a"]}`)
+	if h := got.header; got.status != http.StatusOK || len(got.body) > 0 || h["Content-Type"] != nil || h.Get("smithy-protocol") != "rpc-v2-cbor" {
+		t.Errorf("got %d %v %q", got.status, h, got.body)
+	}
+}
+
+// The protocol forbids the header, but earlier releases ignore it, so a client may depend on that.
+func TestCBORRequestIgnoresTheTargetHeader(t *testing.T) {
+	f := startWithoutEvaluator(t).in(cborProtocol)
+	got := f.call("DescribeAlarms", `{}`, "X-Amz-Target", "GraniteServiceVersion20100801.ListMetrics")
+	if got.status != http.StatusOK || !strings.Contains(string(got.body), "MetricAlarms") {
+		t.Errorf("got %d %q", got.status, got.body)
+	}
+}
