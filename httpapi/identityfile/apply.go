@@ -49,7 +49,7 @@ const maxAttempts = 5
 
 // Apply updates the cluster's identities to match the file.
 func Apply(ctx context.Context, node Node, f *File, options Options) (Report, error) {
-	warnings, err := f.check(node.Settings().ARNs())
+	warnings, err := f.check(node.Settings().ARNs(), nil)
 	if err != nil {
 		return Report{}, &RefusedError{err.Error()}
 	}

@@ -16,24 +16,28 @@ import (
 // checker finds the errors in a file that do not depend on the cluster's state.
 type checker struct {
 	at       policy.Placement
+	lines    lines
+	line     int // of what is being checked, or 0
 	seen     map[string]bool
 	problems []error
 	warnings []string
 }
 
-func (f *File) check(scope arns.Scope) (warnings []string, err error) {
+func (f *File) check(scope arns.Scope, lines lines) (warnings []string, err error) {
 	if f.Accounts == nil { // pruning with such a file would remove every identity
 		return nil, errors.New(`the accounts list is missing: expected {"accounts": [...]}`)
 	}
-	c := checker{at: policy.Placement{Scope: scope}, seen: map[string]bool{}}
-	for _, a := range f.Accounts {
+	c := checker{at: policy.Placement{Scope: scope}, lines: lines, seen: map[string]bool{}}
+	for i, a := range f.Accounts {
+		c.line = lines[&f.Accounts[i]]
 		where := fmt.Sprintf("account %q", a.ID)
 		c.once(where)
 		if !arns.IsAccountID(a.ID) {
 			c.fail(where, "expected a 12-digit account ID")
 		}
 		c.policies(where, a.Policies, iam.CheckPolicySize)
-		for _, u := range a.Users {
+		for i, u := range a.Users {
+			c.line = lines[&a.Users[i]]
 			c.user(fmt.Sprintf("%s: user %q", where, u.Name), u)
 		}
 	}
@@ -42,11 +46,12 @@ func (f *File) check(scope arns.Scope) (warnings []string, err error) {
 
 func (c *checker) user(where string, u User) {
 	c.once(where)
-	c.policies(where, u.Inline, func(document string) *iam.Error { return iam.CheckInlineSize(u.Name, document) })
 	for key := range u.Tags {
 		c.once(fmt.Sprintf("%s: tag %q", where, key))
 	}
-	for _, k := range u.Keys {
+	c.policies(where, u.Inline, func(document string) *iam.Error { return iam.CheckInlineSize(u.Name, document) })
+	for i, k := range u.Keys {
+		c.line = c.lines[&u.Keys[i]]
 		switch {
 		case !iam.IsKeyID(k.ID): // do not echo the ID, which may be a misplaced secret
 			c.fail(where, "an access key ID must have 3 to 128 characters, contain no slash, comma, equals sign or space, and not be a 12-digit number")
@@ -60,6 +65,7 @@ func (c *checker) user(where string, u User) {
 
 func (c *checker) policies(owner string, policies Policies, checkSize func(string) *iam.Error) {
 	for _, name := range slices.Sorted(maps.Keys(policies)) {
+		c.line = c.lines.ofPolicy(policies[name])
 		where := fmt.Sprintf("%s: policy %q", owner, name)
 		c.once(where)
 		if tooLarge := checkSize(string(policies[name])); tooLarge != nil {
@@ -86,5 +92,8 @@ func (c *checker) once(what string) {
 }
 
 func (c *checker) fail(where, problem string) {
+	if c.line > 0 {
+		where = fmt.Sprintf("line %d: %s", c.line, where)
+	}
 	c.problems = append(c.problems, errors.New(where+": "+problem))
 }

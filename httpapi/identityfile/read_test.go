@@ -1,20 +1,91 @@
 package identityfile_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/unicode"
+
 	"holdfast.internal/httpapi/identityfile"
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestParseRefusesAMemberTwice(t *testing.T) {
 	for account, want := range map[string]string{
 		`"users":[{"name":"a","attach":["AdministratorAccess"]}],"Users":[{"name":"b"}]`: `line 2: duplicate field "users"`,
-		`"users":[{"name":"a","inline":{"p":{},"p":{}}}]`:                                `line 2: duplicate field "p"`,
+		`"users":[{"name":"a","inline":{"p":{},"p":{}}}]`:                                `line 2: "p" is already defined on line 2`,
 		`"users":[{"name":"a"},{"name":"b"}],"policies":{"p":{"k":1,"K":2}}`:             "<nil>",
 	} {
 		if _, err := identityfile.Parse([]byte("{\"accounts\":[\n{" + account + "}]}")); fmt.Sprint(err) != want {
 			t.Errorf("%s: got %v, want %s", account, err, want)
+		}
+	}
+}
+
+func inUTF16(text string) string {
+	encoded, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text)
+	return encoded
+}
+
+func TestReadAsEditorsSaveItAndPeopleTypeIt(t *testing.T) {
+	const want = `{"accounts":[{"id":"000000000012","quotas":{"max_queues":3,"max_topics":0,"max_rate":0},` +
+		`"policies":{"p":{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sqs:*","Resource":"*"}]}},` +
+		`"users":[{"name":"007","tags":{"cost":"1.50"},"keys":[{"id":"key","active":false,"secret":"hunter2"}]}]}]}`
+	const typed = `# the shop
+accounts:
+  - id: 000000000012
+    quotas: {max_queues: 3}
+    policies:
+      p: {Version: 2012-10-17, Statement: [{<<: {Resource: "*"}, Effect: Allow, Action: sqs:*}]}
+    users:
+      - name: 007
+        tags: {cost: 1.50}
+        keys: [{id: key, active: False, secret_file: secret}]
+`
+	directory := t.TempDir()
+	testenv.Must(t, os.WriteFile(filepath.Join(directory, "secret"), []byte(inUTF16("hunter2\r\n")), 0o600))
+	for _, text := range []string{want, inUTF16(want), "# note\n" + want, strings.ReplaceAll(want, "]", ",]"), typed, inUTF16(typed)} {
+		file, err := identityfile.Read([]byte(text), directory)
+		if got, _ := json.Marshal(file); err != nil || string(got) != want {
+			t.Errorf("%q: got %s, %v", text, got, err)
+		}
+	}
+}
+
+func TestReadKeepsWhatJSONAllows(t *testing.T) {
+	const document = `{"Statement": {"Sid": "\u0041", "Effect": "Allow", "Action": "sqs:*", "Resource": "*"}}`
+	file, err := identityfile.Read([]byte(`{"Accounts":[{"ID":"111111111111","name":"b`+"\xfc"+`ro","users":null,"policies":{"p":`+document+`}}]}`), "")
+	if err != nil || string(file.Accounts[0].Policies["p"]) != document {
+		t.Errorf("got %+v, %v", file, err)
+	}
+}
+
+func TestReadNamesTheLineAndCause(t *testing.T) {
+	for line, want := range map[string]string{
+		"name: “shop”":                          "curly quotes",
+		"user: []":                              `unknown field "user"; valid fields are id, name,`,
+		"ID: 222222222222":                      `duplicate field "id"`,
+		"users: app":                            "users: expected a list",
+		"users: [app]":                          "an item of users: expected a mapping",
+		"name: !Ref Shop":                       "YAML tags are not supported",
+		"name: [a]":                             "name: expected a single value",
+		"quotas: {max_rate: 1,000}":             "ends a value",
+		"quotas: {max_rate: many}":              "max_rate: expected an integer",
+		"policies: {p: {}}":                     `policy "p": malformed`,
+		"policies: {p: {Resource: *}}":          "starts with * needs quotes",
+		"users: [{name: a}, {name: A}]":         "defined more than once",
+		"users: [{keys: [{active: hunter2}]}]":  "active: expected true or false",
+		"users: [{keys: [{secret:hunter2}]}]":   "put a space after its colon",
+		"users: [{keys: [{secret_file: no}]}]":  "key 1: open ",
+		"users: [{name: a, keys: [{id: a/b}]}]": "an access key ID must",
+	} {
+		_, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  "+line+"\n"), t.TempDir())
+		if got := fmt.Sprint(err); !strings.HasPrefix(got, "line 3: ") || !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
+			t.Errorf("%s: got %s, want line 3 and %q", line, got, want)
 		}
 	}
 }

@@ -127,6 +127,17 @@ func TestConfigFileWithASecondDocument(t *testing.T) {
 	testenv.Contains(t, command(t, 0, "serve", "--print-config", "--config", path), path, "line 3", `"node":"first"`)
 }
 
+func TestConfigFileKeywordsIgnoreCase(t *testing.T) {
+	file := writeConfig(t, "console: OFF\nlog-level: Debug\n")
+	expectFlag(t, "console", "off", "--config", file)
+	expectFlag(t, "log-level", "debug", "--config", file)
+}
+
+func TestConfigFileWarnsAboutAMisreadValue(t *testing.T) {
+	testenv.Contains(t, command(t, 0, "serve", "--print-config", "--config", writeConfig(t, "\ndata: disk #2")), "line 2", "starts a comment")
+	testenv.Contains(t, command(t, cmdutil.ExitUsage, "serve", "--print-config", "--config", writeConfig(t, "“data”: x")), "line 1: the curly quotes")
+}
+
 func TestConfigFileIsEmpty(t *testing.T) {
 	for _, text := range []string{"", "# nothing\n", "---\n", "{}"} {
 		testenv.Contains(t, command(t, 0, "serve", "--print-config", "--config", writeConfig(t, text)), "config file contains no keys")

@@ -75,7 +75,7 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 			break
 		}
 	}
-	report := Report{Changes: []Change{}, Rejected: []Problem{}, Warnings: []Problem{}}
+	report := Report{Changes: []Change{}, Rejected: []Problem{}, Warnings: append([]Problem{}, file.warnings...)}
 	report.Remaining = &File{
 		queues:        remaining(a, &report, file.queues),
 		topics:        remaining(a, &report, file.topics),

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"holdfast.internal/internal/lib/yamlfile"
 )
 
 // decoder is implemented by field types that have their own syntax in the file.
@@ -37,7 +39,7 @@ func (p *parser) decode(e entry, what string, into reflect.Value) {
 	case reflect.Slice:
 		for _, item := range p.items(e, what, exampleOf(into.Type())) {
 			into.Set(reflect.Append(into, reflect.Zero(into.Type().Elem())))
-			p.decode(entry{e.key, item.Line, resolve(item)}, what, into.Index(into.Len()-1))
+			p.decode(entry{e.key, item.Line, yamlfile.Resolve(item)}, what, into.Index(into.Len()-1))
 		}
 	case reflect.Int:
 		n, _ := p.integer(e, what)

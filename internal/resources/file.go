@@ -1,9 +1,9 @@
 package resources
 
 import (
-	"fmt"
 	"slices"
 
+	"holdfast.internal/internal/lib/yamlfile"
 	"holdfast.internal/sns"
 )
 
@@ -18,6 +18,8 @@ type File struct {
 	rules         []*rule
 	groups        []*scheduleGroup
 	schedules     []*schedule
+
+	warnings []Problem // about the text of the file
 }
 
 // Len returns the number of declared resources.
@@ -87,9 +89,4 @@ type subscription struct {
 }
 
 // Problem is something that is wrong with one line of the file.
-type Problem struct {
-	Line    int    `json:"line"`
-	Message string `json:"message"`
-}
-
-func (p Problem) String() string { return fmt.Sprintf("line %d: %s", p.Line, p.Message) }
+type Problem = yamlfile.Problem

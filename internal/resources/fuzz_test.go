@@ -8,6 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"holdfast.internal/internal/lib/yamlfile"
 	"holdfast.internal/internal/testutil/testenv"
 )
 
@@ -45,14 +46,14 @@ topics:
 	f.Add(`scheduleGroups: {URL: {}, g: {schedules: {URL: &s {ScheduleExpression: rate(1 day), target: {function: f}}, s: {<<: *s, EndDate: URL}}}}`, " ")
 	f.Fuzz(func(t *testing.T, text, password string) {
 		const secret = "hunter2"
-		var document yaml.Node
-		if strings.Contains(text, secret) || yaml.Unmarshal([]byte(text), &document) != nil || len(document.Content) == 0 {
+		document, problem := yamlfile.Read([]byte(text))
+		if strings.Contains(text, secret) || problem != nil {
 			return
 		}
-		replaceIn(&document, "URL", "https://u:"+secret+password+secret+"@h/")
+		replaceIn(document.Root, "URL", "https://u:"+secret+password+secret+"@h/")
 		var file *File
 		var problems []Problem
-		allocated := testenv.AllocatedBytes(func() { file, problems = Parse(document.Content[0]) })
+		allocated := testenv.AllocatedBytes(func() { file, problems = parseDocument(document) })
 		// Files with YAML aliases are exempt here; TestAliasesCannotExpandWithoutBound covers them.
 		if size := uint64(len(text) + len(password)*strings.Count(text, "URL")); !strings.Contains(text, "&") && allocated > 4<<20+4096*size {
 			t.Errorf("%d bytes allocated for %d", allocated, size)

@@ -13,6 +13,7 @@ import (
 	"holdfast.internal/httpapi/words"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/internal/lib/yamlfile"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -35,14 +36,19 @@ type parser struct {
 	mappings      map[*yaml.Node][]entry // cache, so that a YAML mapping is read once however many aliases refer to it
 }
 
-// Parse validates the root node of a resources file. It returns either the file or its problems, sorted by line.
-func Parse(root *yaml.Node) (*File, []Problem) {
-	if alias := new(expansion).excessiveAlias(root); alias != nil {
-		return nil, []Problem{{alias.Line, "alias *" + alias.Value + " makes the file too large or too deeply nested; check what it refers to"}}
+// Parse reads and validates a resources file. It returns either the file or its problems, sorted by line.
+func Parse(data []byte) (*File, []Problem) {
+	document, problem := yamlfile.Read(data)
+	if problem != nil {
+		return nil, []Problem{*problem}
 	}
+	return parseDocument(document)
+}
+
+func parseDocument(document *yamlfile.Document) (*File, []Problem) {
 	p := &parser{queues: map[string]*queue{}, topics: map[string]bool{}, buses: map[string]bool{}, mappings: map[*yaml.Node][]entry{}}
 	var alarms, buses, groups []entry // these refer to queues and topics, so they are read later
-	for _, section := range p.entries(root, "the file", "queues: {orders: {}}") {
+	for _, section := range p.entries(document.Root, "the file", "queues: {orders: {}}") {
 		switch {
 		case section.key == "queues":
 			for _, e := range p.entries(section.value, "queues", "orders: {}") {
@@ -72,9 +78,23 @@ func Parse(root *yaml.Node) (*File, []Problem) {
 	}
 	if len(p.problems) > 0 {
 		slices.SortStableFunc(p.problems, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
-		return nil, slices.Compact(p.problems)
+		return nil, withCauses(slices.Compact(p.problems), document.Warnings)
 	}
+	p.file.warnings = document.Warnings
 	return &p.file, nil
+}
+
+// withCauses adds a line's first warning to that line's first problem, of which it is the likely cause.
+func withCauses(problems, warnings []Problem) []Problem {
+	causes := map[int]string{}
+	for _, warning := range slices.Backward(warnings) {
+		causes[warning.Line] = "; " + warning.Message
+	}
+	for i, problem := range problems {
+		problems[i].Message += causes[problem.Line]
+		delete(causes, problem.Line)
+	}
+	return problems
 }
 
 func (p *parser) failf(line int, format string, args ...any) {
@@ -83,7 +103,7 @@ func (p *parser) failf(line int, format string, args ...any) {
 			args[i] = maskPasswords(text)
 		}
 	}
-	p.problems = append(p.problems, Problem{line, fmt.Sprintf(format, args...)})
+	p.problems = append(p.problems, Problem{Line: line, Message: fmt.Sprintf(format, args...)})
 }
 
 // password matches a password even in a malformed or misplaced URL, which sns.MaskedEndpoint would miss. Such a
@@ -183,7 +203,11 @@ func (p *parser) parseTags(e entry, what string, limit int, check func(key, valu
 	for _, tag := range p.entries(e.value, what+": tags", "{team: payments}") {
 		value, ok := p.text(tag, what+": tags")
 		if err := check(tag.key, value); ok && err != nil {
-			p.failf(tag.line, "%s: invalid tag %s: %s", what, quote(tag.key), explain(err))
+			reason := explain(err)
+			if check(withoutAccents(tag.key), withoutAccents(value)) == nil {
+				reason = "an accent is a separate character (Unicode NFD); type the letter again"
+			}
+			p.failf(tag.line, "%s: invalid tag %s: %s", what, quote(tag.key), reason)
 		}
 		tags[tag.key] = value
 	}
@@ -192,6 +216,10 @@ func (p *parser) parseTags(e entry, what string, limit int, check func(key, valu
 	}
 	return tags
 }
+
+var combiningAccent = regexp.MustCompile(`[\x{300}-\x{36f}]`)
+
+func withoutAccents(text string) string { return combiningAccent.ReplaceAllString(text, "") }
 
 // checkFIFOFlag checks that FifoQueue or FifoTopic agrees with the name's .fifo suffix. Because the name determines the
 // type, an existing resource never has to change its type.
@@ -209,7 +237,7 @@ func (p *parser) checkFIFOFlag(e entry, what string, fifo bool) {
 // isUnderIndented reports whether a declaration is really a resource's key that is indented too little, and records a
 // problem if so. Such an entry has one of the given keys and a value that is not a mapping.
 func (p *parser) isUnderIndented(declaration entry, kind string, keys []string) bool {
-	if !slices.Contains(keys, declaration.key) || declaration.value.Kind == yaml.MappingNode || isNull(declaration.value) {
+	if !slices.Contains(keys, declaration.key) || declaration.value.Kind == yaml.MappingNode || yamlfile.IsNull(declaration.value) {
 		return false
 	}
 	p.failf(declaration.line, "%s is at the level of the %s names; indent it further than the name of its %s", declaration.key, kind, kind)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"holdfast.internal/internal/lib/yamlfile"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchapi"
@@ -27,7 +28,7 @@ func (p *parser) parseAlarm(declaration entry) {
 			p.parseWatched(e, al)
 		} else if strings.HasSuffix(e.key, "Actions") && len(p.problems) == before {
 			for _, item := range e.value.Content {
-				if action := resolve(item).Value; isTopicName(action) {
+				if action := yamlfile.Resolve(item).Value; isTopicName(action) {
 					p.requireDeclared("topic", action, item.Line, al.label)
 				}
 			}

@@ -1,6 +1,11 @@
 package resources
 
 import (
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/eventsapi"
 )
@@ -75,10 +80,39 @@ func (p *parser) parseRuleTarget(declaration entry, r *rule) {
 		_, hasPolicy := q.attributes[policyAttribute]
 		t.destination.needsRole = !hasPolicy // as with subscriptions, access is granted automatically only if the queue declares no Policy
 	}
-	r.targets = append(r.targets, t)
-	if len(p.problems) == before {
+	request := func() targetsRequest {
 		e := t.entry(anyScope, anyAccount)
 		e.relocate()
-		p.checkRequest(&place, members, targetsRequest{r.bus, r.name, []targetEntry{e}}, eventsapi.CheckTargets)
+		return targetsRequest{r.bus, r.name, []targetEntry{e}}
 	}
+	if transformer := t.settings.InputTransformer; transformer != nil && isPlainText(transformer.InputTemplate) {
+		if encoded, _ := json.Marshal(request()); eventsapi.CheckTargets(encoded) != nil { // a lone <name> is valid as it is
+			transformer.InputTemplate = quoteLines(transformer.InputTemplate)
+		}
+	}
+	if input := t.settings.Input; isPlainText(input) && !json.Valid([]byte(input)) {
+		i := slices.IndexFunc(members, func(e entry) bool { return e.key == "Input" })
+		p.failf(members[i].line, `%s: Input must be JSON; write a mapping, or give a text both kinds of quotes, as in '"text"'`, place.label)
+	}
+	r.targets = append(r.targets, t)
+	if len(p.problems) == before {
+		p.checkRequest(&place, members, request(), eventsapi.CheckTargets)
+	}
+}
+
+// textStart matches the start of a document that is not meant as a JSON object, array or string. [ALERT] starts a text.
+var textStart = regexp.MustCompile(`^\s*([^\s{\["]|\[[\pL ]+\] *\S)`)
+
+func isPlainText(d document) bool { return textStart.MatchString(string(d)) }
+
+// quoteLines puts each line of a text in the double quotes that EventBridge requires, and that YAML removes.
+func quoteLines(text document) document {
+	var w jsonWriter
+	for i, line := range strings.Split(strings.TrimRight(string(text), "\n"), "\n") {
+		if i > 0 {
+			w.out.WriteByte('\n')
+		}
+		w.writeString(line)
+	}
+	return document(w.out.String())
 }

@@ -6,6 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"holdfast.internal/internal/lib/yamlfile"
 	"holdfast.internal/internal/services/lambda/lambdaapi"
 )
 
@@ -41,7 +42,7 @@ func (p *parser) parseMapping(item *yaml.Node, q *queue) *sourceMapping {
 	m := &sourceMapping{queue: q.name, resource: resource{"event source mapping of " + q.name, item.Line, map[string]string{}}}
 	before := len(p.problems)
 	var members []entry
-	for _, e := range p.entries(resolve(item), m.label, "{function: process-orders}") {
+	for _, e := range p.entries(yamlfile.Resolve(item), m.label, "{function: process-orders}") {
 		switch {
 		case e.key == "function":
 			m.function, _ = p.text(e, m.label)
@@ -90,8 +91,8 @@ func (p *parser) parseMappingMember(e entry, what string, s *mappingSettings) {
 		s.MaximumBatchingWindowInSeconds, _ = p.integer(e, what)
 	case "FunctionResponseTypes":
 		for _, item := range p.items(e, what, "["+reportFailures+"]") {
-			if resolve(item).Value != reportFailures {
-				p.failf(item.Line, "%s: expected %s, found %s", within, reportFailures, describe(resolve(item)))
+			if yamlfile.Resolve(item).Value != reportFailures {
+				p.failf(item.Line, "%s: expected %s, found %s", within, reportFailures, describe(yamlfile.Resolve(item)))
 			}
 			s.FunctionResponseTypes = []string{reportFailures}
 		}
@@ -114,7 +115,7 @@ func (p *parser) parseFilters(criteria entry, what string) (filters []mappingFil
 	}
 	for _, item := range p.items(list, what, "["+example+"]") {
 		var f mappingFilter // a missing Pattern stays empty, which the API's validation rejects
-		if pattern, ok := p.onlyKey(resolve(item), what, example, "Pattern"); ok {
+		if pattern, ok := p.onlyKey(yamlfile.Resolve(item), what, example, "Pattern"); ok {
 			f.Pattern, _ = p.document(pattern, what)
 		}
 		filters = append(filters, f)

@@ -4,17 +4,11 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"go.yaml.in/yaml/v3"
 )
 
 func parseText(t *testing.T, text string) (*File, []Problem) {
 	t.Helper()
-	var document yaml.Node
-	if err := yaml.Unmarshal([]byte(text), &document); err != nil {
-		t.Fatal(err)
-	}
-	return Parse(document.Content[0])
+	return Parse([]byte(text))
 }
 
 func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
@@ -57,6 +51,7 @@ func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
 		{q + "Policy: &p {Statement: *p}", "line 3: alias *p makes the file too large or too deeply nested"},
 		{q + "&m {<<: *m}", "line 3: alias *m makes the file too large or too deeply nested"},
 		{q + "tags: {'aws:x': y}", `line 3: queue q: invalid tag "aws:x"`},
+		{q + "tags: {team: Bu\u0308ro}", `line 3: queue q: invalid tag "team": an accent is a separate character`},
 		{"topics:\n  a.b:", `line 2: invalid topic name "a.b"`},
 		{"topics:\n  t: {SignatureVersion: 3}", "line 2: topic t: invalid SignatureVersion: "},
 		{"topics:\n  t: {ArchivePolicy: {}}", "line 2: topic t: ArchivePolicy is only valid for a FIFO topic"},

@@ -9,6 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"holdfast.internal/internal/lib/yamlfile"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -123,7 +124,7 @@ func (p *parser) parseSubscription(item *yaml.Node, t *topic) *subscription {
 	before := len(p.problems)
 	target := map[string]string{}
 	var attributes []entry
-	for _, e := range p.entries(resolve(item), s.label, "{queue: orders}") {
+	for _, e := range p.entries(yamlfile.Resolve(item), s.label, "{queue: orders}") {
 		switch e.key {
 		case "queue", "protocol", "endpoint":
 			target[e.key], _ = p.text(e, s.label)

@@ -110,10 +110,10 @@ func (r *Report) add(declared *resource, o *outcome) bool {
 		r.Unchanged++
 	}
 	if o.rejection != "" {
-		r.Rejected = append(r.Rejected, Problem{declared.line, declared.label + ": " + o.rejection})
+		r.Rejected = append(r.Rejected, Problem{Line: declared.line, Message: declared.label + ": " + o.rejection})
 	}
 	if o.warning != "" {
-		r.Warnings = append(r.Warnings, Problem{declared.line, declared.label + ": " + o.warning})
+		r.Warnings = append(r.Warnings, Problem{Line: declared.line, Message: declared.label + ": " + o.warning})
 	}
 	return o.done
 }

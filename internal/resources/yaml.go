@@ -4,33 +4,25 @@ import (
 	"bytes"
 	"encoding/json"
 	"regexp"
-	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"holdfast.internal/internal/lib/yamlfile"
 )
 
-// entry is one key of a YAML mapping. The key is its text in the file, so 007 and true are names like any other.
+// entry is one key of a YAML mapping.
 type entry struct {
 	key   string
 	line  int
 	value *yaml.Node // never an alias
 }
 
-func resolve(node *yaml.Node) *yaml.Node {
-	if node.Kind == yaml.AliasNode {
-		return node.Alias
-	}
-	return node
-}
-
-func isNull(node *yaml.Node) bool { return node.ShortTag() == "!!null" }
-
 // entries returns the entries of a mapping, with merge keys expanded. A null node counts as an empty mapping. example
 // appears in the error message if the node is not a mapping.
 func (p *parser) entries(node *yaml.Node, what, example string) []entry {
 	if node.Kind != yaml.MappingNode {
-		if !isNull(node) {
+		if !yamlfile.IsNull(node) {
 			p.failf(node.Line, "%s: expected a mapping such as %s, found %s", what, example, describe(node))
 		}
 		return nil
@@ -38,46 +30,21 @@ func (p *parser) entries(node *yaml.Node, what, example string) []entry {
 	if known, ok := p.mappings[node]; ok {
 		return known
 	}
-	var own, merged []entry
-	lines := map[string]int{}
-	for pair := range slices.Chunk(node.Content, 2) {
-		key, value, line := resolve(pair[0]), resolve(pair[1]), pair[0].Line
-		switch first, repeated := lines[key.Value]; {
-		case key.Kind != yaml.ScalarNode:
-			p.failf(line, "%s: expected a name as the key, found %s", what, describe(key))
-		case key.ShortTag() == "!!merge":
-			merged = append(merged, p.merge(value, what, example)...)
-		case repeated:
-			p.failf(line, "%s: %q is already defined on line %d", what, key.Value, first)
-		default:
-			lines[key.Value] = line
-			own = append(own, entry{key.Value, line, value})
-		}
+	found, problems := yamlfile.Entries(node)
+	for _, problem := range problems {
+		p.failf(problem.Line, "%s: %s", what, problem.Message)
 	}
-	for _, e := range merged {
-		if _, overridden := lines[e.key]; !overridden {
-			lines[e.key] = e.line
-			own = append(own, e)
-		}
+	entries := make([]entry, len(found))
+	for i, e := range found {
+		entries[i] = entry{e.Key, e.Line, e.Value}
 	}
-	p.mappings[node] = own
-	return own
-}
-
-// merge lists what a << key refers to: one mapping, or a list of mappings.
-func (p *parser) merge(node *yaml.Node, what, example string) (merged []entry) {
-	if node.Kind != yaml.SequenceNode {
-		return p.entries(node, what, example)
-	}
-	for _, item := range node.Content {
-		merged = append(merged, p.entries(resolve(item), what, example)...)
-	}
-	return merged
+	p.mappings[node] = entries
+	return entries
 }
 
 // items returns the items of a sequence. A null value counts as an empty sequence.
 func (p *parser) items(list entry, what, example string) []*yaml.Node {
-	if list.value.Kind != yaml.SequenceNode && !isNull(list.value) {
+	if list.value.Kind != yaml.SequenceNode && !yamlfile.IsNull(list.value) {
 		p.failf(list.line, "%s: %s: expected a list such as %s, found %s", what, list.key, example, describe(list.value))
 		return nil
 	}
@@ -99,9 +66,9 @@ func (p *parser) text(e entry, what string) (text string, ok bool) {
 	switch {
 	case e.value.Kind != yaml.ScalarNode:
 		p.failf(e.line, "%s: %s must be a single value, found %s", what, e.key, describe(e.value))
-	case isNull(e.value) && e.value.Value == "":
+	case yamlfile.IsNull(e.value) && e.value.Value == "":
 		p.failf(e.line, "%s: %s has no value", what, e.key)
-	case strings.HasPrefix(e.value.Tag, "!") && !strings.HasPrefix(e.value.Tag, "!!"):
+	case yamlfile.HasCustomTag(e.value):
 		p.failf(e.line, "%s: %s has the YAML tag %s, which is not supported; write the value itself", what, e.key, e.value.Tag)
 	default:
 		return e.value.Value, true
@@ -160,7 +127,7 @@ func (w *jsonWriter) write(node *yaml.Node) {
 		w.out.WriteByte('[')
 		for i, item := range node.Content {
 			w.separate(i)
-			w.write(resolve(item))
+			w.write(yamlfile.Resolve(item))
 		}
 		w.out.WriteByte(']')
 	default:
@@ -178,7 +145,7 @@ var placeholder = regexp.MustCompile(`^<[\w.-]+>$`)
 
 func (w *jsonWriter) writeScalar(node *yaml.Node) {
 	switch tag := node.ShortTag(); {
-	case !strings.HasPrefix(tag, "!!"):
+	case yamlfile.HasCustomTag(node):
 		w.failf(node.Line, "%s has the YAML tag %s, which is not supported; write the value itself", w.what, tag)
 	case tag == "!!null":
 		w.out.WriteString("null")

@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/httpapi/identityfile"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/lib/yamlfile"
 )
 
 // IdentitiesCommand is the command holdfast identities.
@@ -20,7 +21,7 @@ type IdentitiesCommand struct {
 
 type identitiesApply struct {
 	identityClient
-	File   string `arg:"" type:"path" help:"JSON identities file, or - for standard input."`
+	File   string `arg:"" type:"path" help:"YAML or JSON identities file, or - for standard input."`
 	DryRun bool   `env:"-" help:"Show the changes without applying them."`
 	Prune  bool   `env:"-" help:"Remove identities that are not in the file, in all accounts."`
 }
@@ -33,6 +34,9 @@ func (c *identitiesApply) Run(out *cmdutil.Console) error {
 	file, err := identityfile.Read(text, filepath.Dir(c.File))
 	if err != nil {
 		return fmt.Errorf("nothing applied: %s: %w", c.File, err)
+	}
+	if problem := yamlfile.CheckEncoding(text); problem != nil {
+		cmdutil.Remark(out, "warning: "+problem.String())
 	}
 	var report identityfile.Report
 	query := url.Values{"dry-run": {strconv.FormatBool(c.DryRun)}, "prune": {strconv.FormatBool(c.Prune)}}

@@ -8,6 +8,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/lib/yamlfile"
 )
 
 // PolicyCommand is the command holdfast policy.
@@ -52,7 +53,7 @@ func (c *policyPut) Run(out *cmdutil.Console) error {
 		return err
 	}
 	var stored admin.StoredPolicy
-	if err := c.call(out, adminRequest{method: http.MethodPut, path: route{"policies", c.Name}, body: document}, &stored); err != nil {
+	if err := c.call(out, adminRequest{method: http.MethodPut, path: route{"policies", c.Name}, body: []byte(yamlfile.Text(document))}, &stored); err != nil {
 		return err
 	}
 	for _, warning := range stored.Warnings {

@@ -88,7 +88,7 @@ func startBroker(ctx context.Context, f *serveFlags, logger *slog.Logger) (*brok
 	if err != nil {
 		return nil, err
 	}
-	identities, err := f.readIdentities()
+	identities, err := f.readIdentities(logger)
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/lib/yamlfile"
 )
 
 // configFlag is the type of --config, the path of the config file.
@@ -27,11 +28,11 @@ func (configFlag) BeforeResolve(ctx *kong.Context, trace *kong.Path, file *Confi
 	if err != nil {
 		return fmt.Errorf("read config file: %w", err)
 	}
-	if file.entries, file.ignored, err = parseConfig(data); err == nil {
+	if err = file.parse(data); err == nil {
 		err = file.checkKeys(ctx.Model)
 	}
 	if err != nil {
-		return fmt.Errorf("read config file %s: %w", file.path, err)
+		return fmt.Errorf("read config file %s: %w", file.path, file.document.Explain(err))
 	}
 	ctx.AddResolver(kong.ResolverFunc(file.resolve))
 	return nil
@@ -39,9 +40,10 @@ func (configFlag) BeforeResolve(ctx *kong.Context, trace *kong.Path, file *Confi
 
 // ConfigFile supplies flag values from a config file. The zero value means that there is no file.
 type ConfigFile struct {
-	path    string
-	entries []configEntry
-	ignored []string // locations of ignored content after the first YAML document
+	path     string
+	document yamlfile.Document
+	entries  []configEntry
+	ignored  []string // locations of ignored content after the first YAML document
 }
 
 // configEntry is one key and value of the config file. The key is a flag name.
@@ -109,7 +111,7 @@ func (f *ConfigFile) Locate(err error) error {
 		}
 		for _, entry := range f.entries {
 			if entry.used && entry.key == mention[1] {
-				return fmt.Errorf("%w (from %s, line %d, key %s)", err, f.path, entry.line, entry.key)
+				return f.document.Explain(fmt.Errorf("%w (from %s, line %d, key %s)", err, f.path, entry.line, entry.key))
 			}
 		}
 	}
@@ -121,6 +123,9 @@ func (f *serveFlags) tellDoubts(parsed *kong.Context, log *slog.Logger) {
 	tellUnknown(parsed.Model, log)
 	if f.file.path != "" && len(f.file.entries) == 0 {
 		log.Warn("config file contains no keys", "file", f.file.path)
+	}
+	for _, warning := range f.file.document.Warnings {
+		log.Warn("config file may not be read as intended", "file", f.file.path, "reason", warning.String())
 	}
 	for _, place := range f.file.ignored {
 		log.Warn("only the first YAML document of the config file is read; remove the --- separator to use the rest",

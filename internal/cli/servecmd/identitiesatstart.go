@@ -3,19 +3,21 @@ package servecmd
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"time"
 
 	"holdfast.internal/httpapi/identityfile"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/lib/yamlfile"
 )
 
 // identitiesRetry is the time between two attempts to apply --identities.
 const identitiesRetry = 250 * time.Millisecond
 
 // readIdentities reads the --identities file and the secrets it refers to. It returns nil if the flag is not set.
-func (f *serveFlags) readIdentities() (*identityfile.File, error) {
+func (f *serveFlags) readIdentities(log *slog.Logger) (*identityfile.File, error) {
 	if f.Identities == "" {
 		return nil, nil
 	}
@@ -26,6 +28,9 @@ func (f *serveFlags) readIdentities() (*identityfile.File, error) {
 	file, err := identityfile.Read(text, filepath.Dir(f.Identities))
 	if err != nil {
 		return nil, cmdutil.UsageError("--identities %s: %w", f.Identities, err)
+	}
+	if problem := yamlfile.CheckEncoding(text); problem != nil {
+		log.Warn("identities file may not be read as intended", "file", f.Identities, "reason", problem.String())
 	}
 	return file, nil
 }

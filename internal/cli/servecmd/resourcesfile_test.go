@@ -32,6 +32,7 @@ func TestResourcesFileAsEditorsSaveIt(t *testing.T) {
 		"CR":               strings.ReplaceAll(ordersFile, "\n", "\r"),
 		"UTF-16LE":         inUTF16(unicode.LittleEndian, unicode.UseBOM, crlf),
 		"UTF-16BE":         inUTF16(unicode.BigEndian, unicode.UseBOM, ordersFile),
+		"UTF-16, no BOM":   inUTF16(unicode.LittleEndian, unicode.IgnoreBOM, crlf),
 		"trailing spaces":  strings.ReplaceAll(ordersFile, "\n", " \t\n"),
 		"no final newline": strings.TrimSpace(ordersFile),
 		"empty document":   ordersFile + "---\n",
@@ -62,10 +63,10 @@ func TestSyntaxErrorNamesTheLineOfTheMistake(t *testing.T) {
 	} {
 		crlf := strings.ReplaceAll(tt[0], "\n", "\r\n")
 		for _, text := range []string{tt[0], "\ufeff" + crlf, inUTF16(unicode.LittleEndian, unicode.UseBOM, crlf)} {
-			if _, err := decodeDocument([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), tt[1]) {
-				t.Errorf("resources file %q: got %v, want %q", text, err, tt[1])
+			if _, problems := ParseResources([]byte(text)); len(problems) != 1 || !strings.HasPrefix(problems[0], tt[1]) {
+				t.Errorf("resources file %q: got %q, want %q", text, problems, tt[1])
 			}
-			if _, _, err := parseConfig([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), tt[1]) {
+			if err := new(ConfigFile).parse([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), tt[1]) {
 				t.Errorf("config file %q: got %v, want %q", text, err, tt[1])
 			}
 		}
@@ -77,10 +78,9 @@ func TestUnreadableResourcesFileNamesTheCause(t *testing.T) {
 	for _, tt := range [][2]string{
 		{tabs, "line 2 has a tab"},
 		{inUTF16(unicode.LittleEndian, unicode.UseBOM, tabs), "line 2 has a tab"},
-		{inUTF16(unicode.LittleEndian, unicode.IgnoreBOM, ordersFile), "save the file as UTF-8"},
+		{inUTF16(unicode.LittleEndian, unicode.UseBOM, ordersFile) + "\n", "save the file as UTF-8"},
 		{ordersFile + "# caf\xe9\n", "line 7: byte 0xe9 is not printable UTF-8; if the file is in Windows-1252"},
 		{ordersFile + "---\nqueues: {}\n", "line 7: a second YAML document"},
-		{"buses:\n  default: {rules: {r: {ScheduleExpression: cron(0 9 ? * MON,FRI *)}}}\n", "line 2 has a cron expression inside braces"},
 		{"queues:\n  a: *missing\n", "line 2: unknown anchor"},
 		{"queues:\n  a:\n    Policy:\n      Principal: *\n", `line 4: a value that starts with * needs quotes, as in "*"`},
 		{"queues:\n  a:\n    Policy: {Action: [*]}\n", "line 3: a value that starts with * needs quotes"},

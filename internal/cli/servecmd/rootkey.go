@@ -9,6 +9,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/lib/yamlfile"
 	"holdfast.internal/sigv4"
 )
 
@@ -40,7 +41,7 @@ func (f *rootKeyFlags) readRootKey() error {
 	if err != nil {
 		return fmt.Errorf("--root-secret-key-file: %w", err)
 	}
-	secret := strings.TrimSpace(strings.TrimPrefix(string(content), "\ufeff"))
+	secret := strings.TrimSpace(yamlfile.Text(content))
 	if !rootSecretForm.MatchString(secret) {
 		return fmt.Errorf("--root-secret-key-file %q: the file must contain only the secret: 16 to 128 ASCII characters without spaces", f.RootSecretKeyFile)
 	}

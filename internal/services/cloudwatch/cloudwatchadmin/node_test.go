@@ -16,7 +16,6 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/sns"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
-	"go.yaml.in/yaml/v3"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/admin"
@@ -59,9 +58,7 @@ func (n *node) must(_ any, err error) {
 
 func (n *node) apply(text string) {
 	n.t.Helper()
-	var document yaml.Node
-	n.must(nil, yaml.Unmarshal([]byte(text), &document))
-	file, problems := resources.Parse(document.Content[0])
+	file, problems := resources.Parse([]byte(text))
 	if problems != nil {
 		n.t.Fatal(problems)
 	}

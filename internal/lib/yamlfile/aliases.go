@@ -1,4 +1,4 @@
-package resources
+package yamlfile
 
 import "go.yaml.in/yaml/v3"
 
@@ -27,7 +27,7 @@ func (e *expansion) excessiveAlias(node *yaml.Node) *yaml.Node {
 
 // add counts a node and all that it contains, and reports whether the limits still hold.
 func (e *expansion) add(node *yaml.Node, depth int) bool {
-	node = resolve(node)
+	node = Resolve(node)
 	*e += expansion(nodeBytes + len(node.Value))
 	if *e > maxExpansionBytes || depth > maxExpansionDepth {
 		return false

@@ -1,0 +1,73 @@
+package identityfile
+
+import (
+	"bytes"
+	"encoding/json"
+
+	"go.yaml.in/yaml/v3"
+
+	"holdfast.internal/internal/lib/yamlfile"
+)
+
+// policy returns the JSON of a policy document. That of a JSON file keeps its spelling, so that an export applies as no change.
+func (d decoder) policy(node *yaml.Node) (json.RawMessage, error) {
+	if text, ok := d.document.Source(node); ok {
+		return json.RawMessage(text), nil
+	}
+	if node.Kind == yaml.ScalarNode && json.Valid([]byte(node.Value)) { // JSON that is pasted as a string
+		return json.RawMessage(node.Value), nil
+	}
+	var out bytes.Buffer
+	err := writeJSON(&out, node)
+	return out.Bytes(), err
+}
+
+// writeJSON writes numbers and booleans as strings, which mean the same in a policy and are valid everywhere in it.
+func writeJSON(out *bytes.Buffer, node *yaml.Node) error {
+	switch {
+	case yamlfile.HasCustomTag(node):
+		return tagError(node)
+	case yamlfile.IsNull(node):
+		out.WriteString("null")
+	case node.Kind == yaml.ScalarNode:
+		writeString(out, node.Value)
+	case node.Kind == yaml.SequenceNode:
+		out.WriteByte('[')
+		for i, item := range node.Content {
+			separate(out, i)
+			if err := writeJSON(out, yamlfile.Resolve(item)); err != nil {
+				return err
+			}
+		}
+		out.WriteByte(']')
+	default:
+		entries, err := entriesOf(node)
+		if err != nil {
+			return err
+		}
+		out.WriteByte('{')
+		for i, e := range entries {
+			separate(out, i)
+			writeString(out, e.Key)
+			out.WriteByte(':')
+			if err := writeJSON(out, e.Value); err != nil {
+				return err
+			}
+		}
+		out.WriteByte('}')
+	}
+	return nil
+}
+
+func separate(out *bytes.Buffer, index int) {
+	if index > 0 {
+		out.WriteByte(',')
+	}
+}
+
+func writeString(out *bytes.Buffer, text string) {
+	encoder := json.NewEncoder(out)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(text) // a string always encodes
+	out.Truncate(out.Len() - len("\n"))
+}
