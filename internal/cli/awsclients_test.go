@@ -139,7 +139,7 @@ func TestAWSRouteRejectsPlainFormsAndIAM(t *testing.T) {
 	s := serve(t, t.TempDir())
 	for _, test := range []struct{ form, invocation, want string }{
 		{"Action=CreateTopic&Name=events", "", "Amz-Sdk-Invocation-Id header is required"},
-		{"Action=CreateUser&UserName=app", "1", "IAM and STS actions are not available"},
+		{"Action=CreateUser&UserName=app", "1", "IAM and STS actions are available only on the API port"},
 	} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.Admin+"/aws/000000000000", strings.NewReader(test.form))
 		if err != nil {

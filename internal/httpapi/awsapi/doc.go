@@ -13,6 +13,7 @@
 //     fails for a command on a resource that the rule did not authorize. A request that was authorized against stale
 //     state restarts at stage 2 (freshness.go).
 //  6. An error is converted to the service's error code and format (errors.go), and the audit event is recorded.
+//     A request for a service that Holdfast lacks fails with an error in that service's protocol (unsupported.go).
 //
 // A command must not refer to the HTTP server's memory, which is reused for the next request. The buffers of message
 // bodies (Request.Buffer) are reused too, so the Broker copies the bodies.

@@ -181,6 +181,10 @@ func (r *Request) EntryError(err error) Error {
 
 // fail writes err as the response, discarding any output written so far.
 func (r *Request) fail(err error) {
+	if service := r.unsupportedService(); service != "" {
+		r.failUnsupported(service)
+		return
+	}
 	e, outcome := r.wireError(err)
 	r.trail = trail{code: e.Code, message: e.Message}
 	e.Message = Bounded(e.Message)

@@ -190,6 +190,9 @@ func (r *Request) readQuery() (size int, err error) {
 	if err != nil {
 		return size, Malformed(err)
 	}
+	if r.isForXMLService() {
+		return size, UnknownOperation.With("")
+	}
 	find := QueryAction
 	if r.Service.QueryAction != nil {
 		find = r.Service.QueryAction

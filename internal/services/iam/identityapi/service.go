@@ -4,6 +4,8 @@
 package identityapi
 
 import (
+	"strings"
+
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/internal/httpapi/awsapi"
@@ -14,10 +16,20 @@ type request = awsapi.Request
 func newService(name, version, namespace string, actions []awsapi.Action) *awsapi.Service {
 	return &awsapi.Service{
 		Name: name, Actions: awsapi.Actions(name, actions), Version: version, Namespace: namespace, MatchQuery: matchQuery,
-		Global: true, NetworkOnly: true,
+		QueryAction: queryAction,
+		Global:      true, NetworkOnly: true,
 		RateExempt:     true, // so that a key that exhausts the rate limit can still be revoked
 		AuditResources: auditCollections,
 	}
+}
+
+// queryAction reports an unknown action as unsupported, because most of IAM and STS is.
+func queryAction(r *request) (*awsapi.Action, error) {
+	if name, _ := r.In.Text("Action"); name != "" && r.Service.Actions[name] == nil {
+		return nil, awsapi.UnknownOperation.With("Holdfast does not support the " + strings.ToUpper(r.Service.Name) + " action " + name +
+			". It has users, access keys and policies, but no roles or temporary credentials.")
+	}
+	return awsapi.QueryAction(r)
 }
 
 // matchQuery ranks how well a Query request matches this service. The Action decides. If no service has that action,
