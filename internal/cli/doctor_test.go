@@ -170,6 +170,22 @@ func TestDoctorWithoutASubcommandRunsAllChecks(t *testing.T) {
 	wantMentioned(t, command(t, 0, "doctor", "--help"), "--only", "queues")
 }
 
+func TestDoctorFailsOnlyAtTheChosenSeverity(t *testing.T) {
+	t.Parallel()
+	s := serve(t, t.TempDir())
+	doctor := func(exit int, flags string) string {
+		return command(t, exit, strings.Fields("doctor --admin "+s.Admin+" "+flags)...)
+	}
+	createQueue(t, s, "q", nil)
+	doctor(cmdutil.ExitNo, "")
+	wantMentioned(t, doctor(0, "--fail-on warning"), "advice: ")
+	snsCall(t, s, "Publish", "PhoneNumber", "+12025550123", "Message", "m")
+	doctor(cmdutil.ExitNo, "--fail-on warning --limit 1 --json")
+	doctor(0, "--fail-on warning --only advice")
+	wantMentioned(t, doctor(0, "--fail-on critical"), "warning: ")
+	doctor(cmdutil.ExitUsage, "--fail-on error")
+}
+
 func TestStatusOfOtherNodes(t *testing.T) {
 	for _, tt := range []struct {
 		name, response string

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -27,7 +28,7 @@ type DoctorCommand struct {
 
 // Help returns the text that kong shows below the command's summary.
 func (*DoctorCommand) Help() string {
-	return "Without a subcommand, doctor runs all checks. For its flags, such as --only and --json, see holdfast doctor all --help."
+	return "Without a subcommand, doctor runs all checks. For its flags, such as --only, --fail-on and --json, see holdfast doctor all --help."
 }
 
 type doctorAll struct{ doctorQueues }
@@ -46,6 +47,7 @@ type doctorQueues struct {
 	Account string `placeholder:"ID" help:"Check only resources in this account."`
 	Prefix  string `placeholder:"TEXT" help:"Check only resources whose names start with this prefix."`
 	Only    string `enum:"trouble,advice," default:"" placeholder:"trouble|advice" help:"List only current problems (trouble) or only configuration advice (default: both)."`
+	FailOn  string `enum:"advice,warning,critical" default:"advice" placeholder:"advice|warning|critical" help:"Exit with 1 only if a listed finding has this severity or a higher one (default: ${default})."`
 	Limit   int    `default:"100" env:"HOLDFAST_QUEUES_LIMIT" placeholder:"N" help:"Maximum number of findings, most severe first, 1 to 1000 (default: ${default})."`
 }
 
@@ -65,10 +67,16 @@ func (c *doctorQueues) Run(out *cmdutil.Console) error {
 	if err := c.write(out.Stdout, found); err != nil {
 		return err
 	}
-	if len(found.Findings) > 0 {
+	if slices.ContainsFunc(found.Findings, c.fails) {
 		return &cmdutil.ExitError{Code: cmdutil.ExitNo, Err: errors.New("")}
 	}
 	return nil
+}
+
+// fails reports whether f is at least as severe as --fail-on. A severity that only a newer node knows always is.
+func (c *doctorQueues) fails(f trouble.Finding) bool {
+	order := []trouble.Severity{trouble.Critical, trouble.Warning, trouble.Advice}
+	return slices.Index(order, f.Severity) <= slices.Index(order, trouble.Severity(c.FailOn))
 }
 
 func (c *doctorQueues) ask(ctx context.Context) (found trouble.Selection, err error) {
