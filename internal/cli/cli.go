@@ -24,18 +24,20 @@ import (
 // by the flag name in upper case. Switches such as --force are exempt, because a variable left set in a shell would
 // change what a later command does.
 type grammar struct {
+	HelpAll helpAllFlag `hidden:"" env:"-" help:"Show all commands or flags."`
+
 	Serve      servecmd.ServeCommand      `cmd:"" help:"Run a Holdfast node."`
-	Settings   clustercmd.SettingsCommand `cmd:"" help:"Show or change cluster-wide settings."`
 	Status     clustercmd.StatusCommand   `cmd:"" help:"Show the status of one or more nodes."`
 	Console    clustercmd.ConsoleCommand  `cmd:"" help:"Print a single-use sign-in link for the web console, valid for one minute."`
 	Doctor     clustercmd.DoctorCommand   `cmd:"" help:"Diagnose problems and suggest commands that fix them."`
+	Apply      queuecmd.ApplyCommand      `cmd:"" help:"Create and update the queues, topics and other resources that a YAML file declares."`
 	Queue      queuecmd.QueueCommand      `cmd:"" help:"Manage queues, send and inspect messages, and redrive dead letters."`
 	Topic      queuecmd.TopicCommand      `cmd:"" help:"Manage topics, subscriptions and pending deliveries, and publish messages."`
-	Function   queuecmd.FunctionCommand   `cmd:"" help:"List functions and event source mappings."`
-	Bus        eventcmd.BusCommand        `cmd:"" help:"List event buses and their rules, and test events against them."`
-	Schedule   eventcmd.ScheduleCommand   `cmd:"" help:"List schedules."`
-	Apply      queuecmd.ApplyCommand      `cmd:"" help:"Create and update the queues, topics and other resources that a YAML file declares."`
+	Bus        eventcmd.BusCommand        `cmd:"" help:"List event buses and rules, test events against them, and manage their deliveries."`
+	Schedule   eventcmd.ScheduleCommand   `cmd:"" help:"List schedules and manage their deliveries."`
 	Work       workcmd.WorkCommand        `cmd:"" help:"Run a command for each message of a queue."`
+	Settings   clustercmd.SettingsCommand `cmd:"" help:"Show or change cluster-wide settings."`
+	Function   queuecmd.FunctionCommand   `cmd:"" help:"List functions and event source mappings."`
 	Account    iamcmd.AccountCommand      `cmd:"" help:"Manage accounts and their quotas."`
 	User       iamcmd.UserCommand         `cmd:"" help:"Manage the users of an account."`
 	Key        iamcmd.KeyCommand          `cmd:"" help:"Manage access keys."`
@@ -116,7 +118,8 @@ func newParser(g *grammar, exit func(int), stdout, stderr io.Writer) (*kong.Kong
 			{Key: "settings", Title: "Initial cluster settings (after the first start, use holdfast settings set):"},
 			{Key: "test", Title: "Testing flags:"},
 		}),
-		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, WrapUpperBound: 100}),
+		kong.ConfigureHelp(helpOptions),
+		kong.Help(printShortHelp),
 		kong.Writers(stdout, stderr),
 		kong.Exit(exit),
 	)

@@ -34,7 +34,7 @@ var commandSynonyms = map[string][]string{
 // explainUnknownCommand returns an error that suggests the right command if args name an unknown command. It returns
 // nil if the command exists or there is nothing to suggest.
 func explainUnknownCommand(app *kong.Application, args []string) error {
-	if len(args) > 0 && args[0] == "--help" {
+	if len(args) > 0 && (args[0] == "--help" || args[0] == "--help-all") {
 		args = args[1:]
 	}
 	node := app.Node

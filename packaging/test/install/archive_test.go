@@ -48,7 +48,7 @@ func TestArchiveHolds(t *testing.T) {
 	t.Run("comments that name flags and pages", func(t *testing.T) {
 		bash(t, dir, `
 			grep -o 'docs/[a-z-]*\.md' holdfast.yaml | xargs ls
-			./holdfast serve --help > help
+			./holdfast serve --help-all > help
 			for key in $(sed -En 's/^#([a-z-]+):.*/\1/p' holdfast.yaml); do grep -e "--$key[= ]" help; done`)
 	})
 }
