@@ -256,11 +256,11 @@ func (s *scenario) rule(bus, name string, rule object, targets ...object) {
 	)
 }
 
-// targetID runs a CLI command of the release until it prints a target ID, and returns the first ID.
+// targetID runs a CLI command of the release until it prints the subscription ARN of a target, and returns the first.
 func (s *scenario) targetID(args ...string) (id string) {
 	awaitTrue(s.t, "a target ID", func() bool {
-		_, output := execute(s.t, s.executable, append(slices.Clone(args), "--admin", s.nodes[0].Admin())...)
-		id = between([]byte(output), "target id: ", "\n")
+		_, output := execute(s.t, s.executable, append(slices.Clone(args), "--json", "--admin", s.nodes[0].Admin())...)
+		id = between([]byte(output), `"subscription":"`, `"`)
 		return id != ""
 	})
 	return id

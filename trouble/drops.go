@@ -77,7 +77,8 @@ func (r *Report) examineDrops() {
 				detail, command := r.describeTargetDrop(sh, d, subject)
 				return text + detail, command
 			}
-			return text + sh.latestDelivery(d, "subscription", "RedrivePolicy"), r.inspect(sh, rule.subject, d.Name)
+			subscription := "subscription " + sh.arnOf(sns.TopicKey{Account: d.Account, Name: d.Name}, d.Latest.Subscription)
+			return text + latestDelivery(d, subscription, "RedrivePolicy"), r.inspect(sh, rule.subject, d.Name)
 		})
 	}
 }
@@ -92,11 +93,11 @@ func (r *Report) examineUnsentSMS(n Node) {
 }
 
 // latestDelivery returns a sentence that names the subscription or target of the last drop, and why delivery failed.
-func (sh shell) latestDelivery(d *loss.Record, noun, deadLetterSetting string) string {
+func latestDelivery(d *loss.Record, recipient, deadLetterSetting string) string {
 	if d.Latest.Subscription == (sns.SubscriptionID{}) {
 		return ""
 	}
-	text := " The most recent delivery was for " + noun + " " + sh.arnOf(sns.TopicKey{Account: d.Account, Name: d.Name}, d.Latest.Subscription)
+	text := " The most recent delivery was for " + recipient
 	switch {
 	case d.Cause != loss.Undeliverable:
 		return text + "."
@@ -109,7 +110,7 @@ func (sh shell) latestDelivery(d *loss.Record, noun, deadLetterSetting string) s
 // describeTargetDrop returns text that names the target of the last drop and its rule or schedule, and a command that
 // lists the targets. The command is empty if the event bus or schedule group was deleted.
 func (r *Report) describeTargetDrop(sh shell, d *loss.Record, group Subject) (text, command string) {
-	source := d.Latest.SourceARN
+	source, recipient := d.Latest.SourceARN, "a target"
 	for _, g := range r.facts.Targets {
 		if g.Topic != (sns.TopicKey{Account: d.Account, Name: d.Name}) {
 			continue
@@ -117,16 +118,19 @@ func (r *Report) describeTargetDrop(sh shell, d *loss.Record, group Subject) (te
 		command = sh.listTargets(group)
 		if i := slices.IndexFunc(g.Targets, func(t targetfacts.Target) bool { return t.ID == d.Latest.Subscription }); i >= 0 {
 			source = g.Targets[i].SourceARN // older loss records have no SourceARN
+			if name := g.Targets[i].Name; name != "" {
+				recipient = fmt.Sprintf("the target %q", name)
+			}
 		}
 	}
-	switch text = sh.latestDelivery(d, "target", "DeadLetterConfig"); {
+	switch {
 	case source == "":
-	case d.Cause == loss.Unsubscribed: // omit the target's ID, because no command accepts the ID of a deleted target
-		text = " The last such target belonged to " + SubjectOfSource(source).String() + "."
+	case d.Cause == loss.Unsubscribed:
+		return " The last such target belonged to " + SubjectOfSource(source).String() + ".", command
 	default:
-		text += " The target belongs to " + SubjectOfSource(source).String() + "."
+		recipient += " of " + SubjectOfSource(source).String()
 	}
-	return text, command
+	return latestDelivery(d, recipient, "DeadLetterConfig"), command
 }
 
 // inspect returns the command that shows a queue or a topic's subscriptions, or "" if the queue or topic was deleted.

@@ -2,11 +2,9 @@ package trouble
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"holdfast.internal/internal/raftfsm/loss"
-	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
@@ -140,16 +138,19 @@ func (sh shell) redriveAdvice(q *queue) (text string) {
 	if q.hasSourceQueue {
 		text = " To return messages to their source queue, use holdfast queue redrive."
 	}
-	one, many := "subscription", "subscriptions"
-	if slices.ContainsFunc(q.sourceSubscriptions, func(k sns.SubscriptionKey) bool { return SubjectOfTopic(k.Topic).Type != TopicSubject }) {
-		one, many = "target", "targets or subscriptions"
-	}
 	switch n := len(q.sourceSubscriptions); {
 	case n == 1:
-		text += " To retry the failed deliveries of the " + one + ", use holdfast topic redrive " + sh.firstSourceSubscription(q) + "."
+		text += " To retry the failed deliveries of the subscription, use holdfast topic redrive " + sh.firstSourceSubscription(q) + "."
 	case n > 1:
-		text += fmt.Sprintf(" To retry failed deliveries, use holdfast topic redrive for each of the %d %s that use this queue, "+
-			"starting with %s.", n, many, sh.firstSourceSubscription(q))
+		text += fmt.Sprintf(" To retry failed deliveries, use holdfast topic redrive for each of the %d subscriptions that use this queue, "+
+			"starting with %s.", n, sh.firstSourceSubscription(q))
+	}
+	switch n := len(q.sourceTargets); {
+	case n == 1:
+		text += " To retry the failed deliveries of the target, use " + onTarget("redrive", q.sourceTargets[0]) + "."
+	case n > 1:
+		text += fmt.Sprintf(" To retry failed deliveries, redrive each of the %d targets that use this queue, starting with %s.",
+			n, onTarget("redrive", q.sourceTargets[0]))
 	}
 	if q.hasSourceTarget {
 		text += " To move the dead letters of a deleted schedule or target, use holdfast queue redrive --to."

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"holdfast.internal/internal/trouble/targetfacts"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -34,6 +35,7 @@ type queue struct {
 
 	hasSourceQueue      bool                  // the queue is the dead-letter queue of another queue
 	hasSourceTarget     bool                  // the queue is the dead-letter queue of a rule's or schedule's target
+	sourceTargets       []*targetfacts.Target // those of these targets that can be redriven
 	sourceSubscriptions []sns.SubscriptionKey // subscriptions that use this queue as their dead-letter queue
 }
 

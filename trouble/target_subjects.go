@@ -1,10 +1,12 @@
 package trouble
 
 import (
+	"slices"
 	"strings"
 
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/trouble/targetfacts"
 	"holdfast.internal/sns"
 )
 
@@ -37,6 +39,20 @@ func SubjectOfSource(text string) Subject {
 		name = "default/" + name
 	}
 	return Subject{SubjectType(kind), arn.Account, name}
+}
+
+// onTarget returns the command "holdfast bus VERB" or "holdfast schedule VERB" for t.
+func onTarget(verb string, t *targetfacts.Target, flags ...string) string {
+	source := SubjectOfSource(t.SourceARN)
+	group, name, _ := strings.Cut(source.Name, "/")
+	command, operands := []string{"holdfast", "bus", verb, "--account", source.Account}, []string{group, name, t.Name}
+	if source.Type == ScheduleSubject {
+		command, operands = []string{"holdfast", "schedule", verb, "--account", source.Account, "--group=" + group}, []string{name}
+	}
+	if slices.ContainsFunc(operands, func(o string) bool { return strings.HasPrefix(o, "-") }) {
+		operands = slices.Insert(operands, 0, "--")
+	}
+	return CommandLine(slices.Concat(command, flags, operands)...)
 }
 
 // listTargets returns the command that shows the targets of a bus, rule, schedule group or schedule.

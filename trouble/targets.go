@@ -22,14 +22,15 @@ func queueOf(arn string) sqs.QueueKey {
 // linkTargets marks the dead-letter queues of targets, which are always in the target's account.
 func (r *Report) linkTargets() {
 	for _, g := range r.facts.Targets {
-		for _, t := range g.Targets {
+		for i := range g.Targets {
+			t := &g.Targets[i]
 			q := r.queues[queueOf(t.DeadLetterARN)]
 			if q == nil {
 				continue
 			}
 			q.holdsDeadLetters, q.hasSourceTarget = true, true
 			if t.Subscribed {
-				q.sourceSubscriptions = append(q.sourceSubscriptions, sns.SubscriptionKey{Topic: g.Topic, ID: t.ID})
+				q.sourceTargets = append(q.sourceTargets, t)
 			}
 		}
 	}
@@ -149,22 +150,22 @@ func (r *Report) describeDeadLetterGone(sh shell, _ sns.TopicKey, t *targetfacts
 		"Create the queue again, or change the target.", key.Name), r.restore(sh, key)
 }
 
-func (*Report) describePaused(sh shell, topic sns.TopicKey, t *targetfacts.Target) (string, string) {
+func (*Report) describePaused(sh shell, _ sns.TopicKey, t *targetfacts.Target) (string, string) {
 	if !t.Subscribed {
 		return "A restore has paused the schedule, because its function may have been invoked after the backup. " +
 			"The command resumes everything that is paused.", sh.holdfast("topic", "resume", "--all")
 	}
 	return fmt.Sprintf("A restore or an operator has paused the target %s, which has %s. The command resumes it.",
-		t.ARN, pendingOf([]sns.Stalled{{Jobs: t.Pending}})), sh.holdfast("topic", "resume", sh.arnOf(topic, t.ID))
+		t.ARN, pendingOf([]sns.Stalled{{Jobs: t.Pending}})), onTarget("resume", t, "--admin", sh.Admin)
 }
 
-func (*Report) describeFailing(sh shell, topic sns.TopicKey, t *targetfacts.Target) (string, string) {
+func (*Report) describeFailing(sh shell, _ sns.TopicKey, t *targetfacts.Target) (string, string) {
 	callee := "the target " + t.ARN
 	if target.ParseDestination(t.ARN).Kind != target.Function {
 		callee = "the function that was the target before " + t.ARN
 	}
 	return fmt.Sprintf("The last %d calls of %s failed, and it has %s. Fix the function before the retries are exhausted.",
-		t.Failures, callee, pendingOf([]sns.Stalled{{Jobs: t.Pending}})), sh.holdfast("topic", "jobs", sh.arnOf(topic, t.ID))
+		t.Failures, callee, pendingOf([]sns.Stalled{{Jobs: t.Pending}})), onTarget("deliveries", t, "--admin", sh.Admin)
 }
 
 func (*Report) describeNoDeadLetterQueue(sh shell, _ sns.TopicKey, t *targetfacts.Target) (string, string) {

@@ -33,7 +33,7 @@ const (
 	hostile = "<b>\u202e\x1b[2J"
 )
 
-var targetID = regexp.MustCompile(`target id: (\S+)`)
+var targetID = regexp.MustCompile(`"subscription":"(.*?)"`)
 
 // eventBroker is a broker with a function named "ship", which fails until works is set.
 type eventBroker struct {
@@ -130,7 +130,7 @@ func TestTopicCommandsManageTheTargetOfARule(t *testing.T) {
 	t.Parallel()
 	b := serveEvents(t)
 	b.putRule("shipping", `{"source":["shop"]}`, shipFunction, nil)
-	id := targetID.FindStringSubmatch(b.run(0, "bus", "rules", "default"))[1]
+	id := targetID.FindStringSubmatch(b.run(0, "bus", "rules", "default", "--json"))[1]
 	b.putEvent()
 	checkEscaped(t, b.await("500 cannot ship", "bus", "rules", "default"))
 	checkSaid(t, b.run(0, "topic", "jobs"), "target of arn:aws:events:us-east-1:000000000000:rule/shipping", "cannot ship", id+"/")
@@ -142,7 +142,7 @@ func TestTopicCommandsManageTheTargetOfARule(t *testing.T) {
 
 	b.run(0, "topic", "pause", id)
 	b.putEvent()
-	checkSaid(t, b.run(cmdutil.ExitNo, "doctor", "queues"), "rule 000000000000/default/shipping: target-paused", "2 pending deliveries", "holdfast topic resume")
+	checkSaid(t, b.run(cmdutil.ExitNo, "doctor", "queues"), "rule 000000000000/default/shipping: target-paused", "2 pending deliveries", "holdfast bus resume")
 	var page admin.JobPage
 	b.must(nil, json.Unmarshal([]byte(b.run(0, "topic", "jobs", id, "--json")), &page))
 	b.run(0, "topic", "drop", page.Jobs[0].ID)
@@ -172,6 +172,7 @@ func TestErrorResponseOfATargetIsWithheldFromReaders(t *testing.T) {
 	if checkSaid(t, jobs, "schedule/default/call", "cannot ship"); strings.Contains(jobs, "default@events") {
 		t.Errorf("got %s, want no delivery of the denied rule", jobs)
 	}
+	checkSaid(t, b.run(cmdutil.ExitNo, "bus", "pause", "default", "shipping"), "requires the holdfast:Read permission")
 	t.Setenv("HOLDFAST_TOKEN", strings.TrimSpace(token))
 	for _, args := range []string{"topic jobs", "bus rules default", "schedule list"} {
 		if got := b.run(0, strings.Fields(args)...); strings.Contains(got, "cannot ship") || !strings.Contains(got, "details require") {
@@ -184,7 +185,7 @@ func TestTopicRedriveRetriesTheDeadLetterOfASchedule(t *testing.T) {
 	t.Parallel()
 	b := serveEvents(t)
 	b.schedule("once", "2000", ordersQueue)
-	id := targetID.FindStringSubmatch(b.await("dead-lettered", "schedule", "list"))[1]
+	id := targetID.FindStringSubmatch(b.await("dead-lettered", "schedule", "list", "--json"))[1]
 	checkSaid(t, b.run(cmdutil.ExitNo, "topic", "redrive", id), "1 skipped: still undeliverable", "queue does not exist")
 	b.run(0, "queue", "create", "orders")
 	checkSaid(t, b.run(0, "topic", "redrive", id), "1 moved")
@@ -195,7 +196,7 @@ func TestRedriveDoesNotPutTheInputOfAScheduleOnABusAsAnEvent(t *testing.T) {
 	t.Parallel()
 	b := serveEvents(t)
 	b.schedule("once", "2000", ordersQueue)
-	id := targetID.FindStringSubmatch(b.await("dead-lettered", "schedule", "list"))[1]
+	id := targetID.FindStringSubmatch(b.await("dead-lettered", "schedule", "list", "--json"))[1]
 	b.retarget("once", scheduletypes.Target{
 		Arn: new("arn:aws:events:us-east-1:000000000000:event-bus/default"), Input: new("{}"),
 		EventBridgeParameters: &scheduletypes.EventBridgeParameters{Source: new("shop"), DetailType: new("order")},
@@ -214,7 +215,7 @@ func TestAdviceForTheDeadLetterOfADeletedScheduleWorks(t *testing.T) {
 
 	b.putRule("shipping", `{"source":["shop"]}`, shipFunction, nil)
 	checkSaid(t, findings(), "deleted schedule or target, use holdfast queue redrive --to")
-	id := targetID.FindStringSubmatch(b.run(0, "bus", "rules", "default"))[1]
+	id := targetID.FindStringSubmatch(b.run(0, "bus", "rules", "default", "--json"))[1]
 	checkSaid(t, b.run(0, "topic", "redrive", id), "1 skipped: not from this target", "holdfast queue redrive --to")
 	b.run(0, "queue", "create", "orders")
 	checkSaid(t, b.run(0, "queue", "redrive", "dead", "--to", "orders"), "1 of 1 moved")
@@ -225,7 +226,7 @@ func TestScheduleListDoesNotCreditANewTargetWithTheDeliveriesOfTheFormer(t *test
 	b := serveEvents(t)
 	b.run(0, "queue", "create", "orders")
 	b.schedule("once", "2000", shipFunction)
-	id := targetID.FindStringSubmatch(b.await("cannot ship", "schedule", "list"))[1]
+	id := targetID.FindStringSubmatch(b.await("cannot ship", "schedule", "list", "--json"))[1]
 	b.run(0, "topic", "pause", id)
 	b.retarget("once", scheduletypes.Target{Arn: new(ordersQueue)})
 	checkSaid(t, b.run(0, "schedule", "list"), "pending deliveries: 1, to the function that was the target before")
@@ -254,6 +255,7 @@ func TestScheduleListPagesAndShowsARestoredPause(t *testing.T) {
 	awaitPage(t, b.API+"/health/ready", `"ready":true`)
 	checkSaid(t, b.run(0, "schedule", "list", "--prefix", "a"), "paused")
 	checkSaid(t, b.run(cmdutil.ExitNo, "doctor", "queues"), "default/a: target-paused", "holdfast topic resume --all")
+	checkSaid(t, b.run(cmdutil.ExitNo, "schedule", "resume", "a"), "a restore has paused it", "holdfast topic resume --all")
 	b.run(0, "topic", "resume", "--all")
 	checkSaid(t, b.run(0, "schedule", "list", "--prefix", "a"), "enabled")
 }

@@ -147,7 +147,7 @@ func testCancelPausedRedrive(s *story) {
 	s.run(0, "pause", arn)
 	route := "/subscriptions/" + arn + "/redrive"
 	s.must(adminclient.Call(s.Context(), http.MethodPost, s.broker.Admin+route, nil, adminclient.QueueTimeout, new(admin.Committed)))
-	s.contains(queuecmd.ProgressText(new(decode[admin.RedriveProgress](s, s.look(route)))), "paused")
+	s.contains(queuecmd.ProgressText(new(decode[admin.RedriveProgress](s, s.look(route))), "topic"), "paused")
 	s.equal("answer", s.run(0, "redrive", arn, "--cancel"), "0 moved, then cancelled\n")
 }
 

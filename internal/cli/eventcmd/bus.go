@@ -17,8 +17,10 @@ import (
 // BusCommand is the command holdfast bus.
 type BusCommand struct {
 	List  busList  `cmd:"" help:"List event buses with their delivery statistics."`
-	Rules busRules `cmd:"" help:"List the rules of a bus, and their targets with the IDs that holdfast topic takes."`
+	Rules busRules `cmd:"" help:"List the rules of a bus and their targets."`
 	Match busMatch `cmd:"" help:"Test an event against the rules of a bus without sending it."`
+
+	deliveryCommands[ruleTarget]
 }
 
 type busList struct {

@@ -16,7 +16,7 @@ import (
 
 const withheld = "(details require the holdfast:Read permission)"
 
-// reader is embedded in all commands of this package.
+// reader is embedded in the commands that only read.
 type reader struct {
 	adminclient.OneNode
 	cmdutil.JSONFlag
@@ -42,9 +42,6 @@ func readPages[T any](out *cmdutil.Console, c *reader, path string, query url.Va
 func writeTarget(w io.Writer, indent string, t targetadmin.Target) {
 	line := func(format string, args ...any) {
 		_, _ = fmt.Fprintln(w, indent+cmdutil.OneLine(fmt.Sprintf(format, args...)))
-	}
-	if t.Subscription != "" {
-		line("target id: %s", t.Subscription)
 	}
 	if t.DeadLetterARN != "" {
 		line("dead-letter queue: %s", t.DeadLetterARN)

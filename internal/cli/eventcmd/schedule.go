@@ -13,6 +13,8 @@ import (
 // ScheduleCommand is the command holdfast schedule.
 type ScheduleCommand struct {
 	List scheduleList `cmd:"" help:"List schedules with their next time and last outcome."`
+
+	deliveryCommands[scheduleTarget]
 }
 
 type scheduleList struct {

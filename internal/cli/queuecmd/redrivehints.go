@@ -21,7 +21,8 @@ import (
 // maxRedriveHints is the maximum number of commands suggested in one error message.
 const maxRedriveHints = 10
 
-// topicRedriveHint suggests a topic redrive command for each subscription that uses queue as its dead-letter queue.
+// topicRedriveHint suggests a topic redrive command for each subscription that uses queue as its dead-letter queue. If
+// there is none, the queue may hold the dead letters of targets.
 func topicRedriveHint(out *cmdutil.Console, address, queue string) string {
 	var found admin.QueueTopics
 	_ = adminclient.Call(out.Ctx, http.MethodGet, queue+"/topics", nil, adminclient.ReadTimeout, &found)
@@ -33,7 +34,7 @@ func topicRedriveHint(out *cmdutil.Console, address, queue string) string {
 		commands = append(commands[:maxRedriveHints], fmt.Sprintf("# and %d more subscriptions", more))
 	}
 	if len(commands) == 0 {
-		return ""
+		return "\nFor the dead letters of a rule or schedule, use holdfast bus redrive or holdfast schedule redrive."
 	}
 	return "\nTopic subscriptions use this dead-letter queue. To redeliver their messages, run:\n  " + strings.Join(commands, "\n  ")
 }

@@ -24,14 +24,14 @@ type topicJobs struct {
 	State string `env:"HOLDFAST_JOBS_STATE" placeholder:"waiting|due|running" help:"List only deliveries in this state."`
 	Limit int    `default:"100" env:"HOLDFAST_JOBS_LIMIT" placeholder:"N" help:"Maximum number of deliveries (default: ${default})."`
 	After string `placeholder:"CURSOR" help:"Continue from the cursor that an earlier run printed."`
-	Name  string `arg:"" optional:"" complete:"topics" help:"Topic name, topic ARN, subscription ARN or target ID (default: all)."`
+	Name  string `arg:"" optional:"" complete:"topics" help:"Topic name, topic ARN or subscription ARN (default: all)."`
 }
 
 // Validate checks the flags. Kong calls it after parsing.
 func (c *topicJobs) Validate() error {
 	switch arn, _ := arns.Parse(c.Name); {
 	case strings.Contains(c.Name, ":") && arn.Service != "sns":
-		return fmt.Errorf("%q: expected a topic name, topic ARN, subscription ARN or target ID", c.Name)
+		return fmt.Errorf("%q: expected a topic name, topic ARN or subscription ARN", c.Name)
 	case !slices.Contains([]string{"", "waiting", "due", "running"}, c.State):
 		return fmt.Errorf("--state %q: expected waiting, due or running", c.State)
 	case c.Limit < 1:
@@ -55,24 +55,37 @@ func (c *topicJobs) Run(out *cmdutil.Console) error {
 	if err != nil {
 		return err
 	}
+	return Deliveries{c.Admin, c.JSONFlag, arn}.List(out, DeliveryQuery{StaleFlag: c.StaleFlag, State: c.State, Limit: c.Limit, After: c.After})
+}
+
+// DeliveryQuery selects the pending deliveries to list.
+type DeliveryQuery struct {
+	adminclient.StaleFlag
+	State, After string
+	Limit        int
+	Numbered     bool // show only the number of each delivery instead of its whole ID
+}
+
+// List prints pending deliveries. The ARN may also be that of a topic, or empty for all deliveries.
+func (d Deliveries) List(out *cmdutil.Console, c DeliveryQuery) error {
 	all := admin.JobPage{Jobs: []admin.Job{}, Next: c.After}
 	for more := true; more; more = all.Next != "" && len(all.Jobs) < c.Limit {
 		limit := min(c.Limit-len(all.Jobs), admin.MaxJobs)
-		query := url.Values{"arn": {arn}, "state": {c.State}, "after": {all.Next}, "limit": {strconv.Itoa(limit)}}
+		query := url.Values{"arn": {d.ARN}, "state": {c.State}, "after": {all.Next}, "limit": {strconv.Itoa(limit)}}
 		var page admin.JobPage
-		if err := adminclient.Call(out.Ctx, http.MethodGet, adminclient.URL(c.Admin)+"/jobs"+c.Query(query), nil, adminclient.ReadTimeout, &page); err != nil {
+		if err := adminclient.Call(out.Ctx, http.MethodGet, adminclient.URL(d.Admin)+"/jobs"+c.Query(query), nil, adminclient.ReadTimeout, &page); err != nil {
 			return err
 		}
 		all.Jobs, all.Next = append(all.Jobs, page.Jobs...), page.Next
 	}
-	if c.JSON {
+	if d.JSON {
 		return cmdutil.WriteJSON(out.Stdout, all)
 	}
-	return writeJobs(out.Stdout, &all)
+	return writeJobs(out.Stdout, &all, c.Numbered)
 }
 
 // writeJobs writes one table of pending deliveries per subscription.
-func writeJobs(w io.Writer, page *admin.JobPage) error {
+func writeJobs(w io.Writer, page *admin.JobPage, numbered bool) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for i, j := range page.Jobs {
 		if i == 0 || j.Subscription != page.Jobs[i-1].Subscription {
@@ -92,6 +105,9 @@ func writeJobs(w io.Writer, page *admin.JobPage) error {
 		}
 		if j.Paused {
 			next = "paused"
+		}
+		if numbered {
+			j.ID = strings.TrimPrefix(j.ID, j.Subscription+"/")
 		}
 		_, _ = fmt.Fprintf(table, "  %s\t%s\t%d\t%s\t%s\t%s\n", j.Kind, j.State, j.Attempts, status, next, j.ID)
 	}

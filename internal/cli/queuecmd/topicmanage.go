@@ -3,7 +3,6 @@ package queuecmd
 import (
 	"fmt"
 	"net/http"
-	"net/url"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
@@ -17,48 +16,45 @@ type deliveryArgs struct {
 	cmdutil.JSONFlag
 }
 
-func (c *deliveryArgs) subscriptionURL(arn string) (string, error) {
+func (c *deliveryArgs) deliveries(arn string) (Deliveries, error) {
 	if !admin.IsSubscriptionARN(arn) {
-		return "", cmdutil.UsageError("invalid subscription ARN %q: holdfast topic subscriptions TOPIC lists the ARNs, and holdfast bus rules BUS the target IDs", arn)
+		return Deliveries{}, cmdutil.UsageError("invalid subscription ARN %q: holdfast topic subscriptions TOPIC lists the ARNs; "+
+			"for the target of a rule or schedule, see holdfast bus --help or holdfast schedule --help", arn)
 	}
-	return adminclient.URL(c.Admin) + "/subscriptions/" + url.PathEscape(arn), nil
+	return Deliveries{c.Admin, c.JSONFlag, arn}, nil
 }
 
-func (c *deliveryArgs) jobURL(id string) (string, error) {
+// job returns the subscription and the number in a delivery ID.
+func (c *deliveryArgs) job(id string) (Deliveries, uint64, error) {
 	arn, number, ok := admin.ParseJobID(id)
 	if !ok {
-		return "", cmdutil.UsageError("invalid delivery ID %q: expected SUBSCRIPTION-ARN/NUMBER, as listed by holdfast topic jobs", id)
+		return Deliveries{}, 0, cmdutil.UsageError("invalid delivery ID %q: expected SUBSCRIPTION-ARN/NUMBER, as listed by holdfast topic jobs", id)
 	}
-	subscription, err := c.subscriptionURL(arn)
-	return fmt.Sprintf("%s/jobs/%d", subscription, number), err
+	return Deliveries{c.Admin, c.JSONFlag, arn}, number, nil
 }
 
 type topicRetry struct {
 	deliveryArgs
-	Subscription string `placeholder:"ARN" help:"Retry all pending deliveries of this subscription or target."`
+	Subscription string `placeholder:"ARN" help:"Retry all pending deliveries of this subscription."`
 	Job          string `arg:"" optional:"" help:"Delivery ID, as listed by holdfast topic jobs."`
 }
 
 func (c *topicRetry) Run(out *cmdutil.Console) error {
-	target, err := c.url()
+	if (c.Job == "") == (c.Subscription == "") {
+		return cmdutil.UsageError("specify either a delivery ID or --subscription")
+	}
+	if c.Job != "" {
+		d, number, err := c.job(c.Job)
+		if err != nil {
+			return err
+		}
+		return d.Retry(out, &number)
+	}
+	d, err := c.deliveries(c.Subscription)
 	if err != nil {
 		return err
 	}
-	var done admin.Steered
-	if err := adminclient.Call(out.Ctx, http.MethodPost, target+"/retry", nil, adminclient.QueueTimeout, &done); err != nil {
-		return err
-	}
-	return c.WriteResult(out, done, fmt.Sprintf("deliveries scheduled for immediate retry: %d", done.Jobs))
-}
-
-func (c *topicRetry) url() (string, error) {
-	switch {
-	case (c.Job == "") == (c.Subscription == ""):
-		return "", cmdutil.UsageError("specify either a delivery ID or --subscription")
-	case c.Job != "":
-		return c.jobURL(c.Job)
-	}
-	return c.subscriptionURL(c.Subscription)
+	return d.Retry(out, nil)
 }
 
 type topicDrop struct {
@@ -67,45 +63,33 @@ type topicDrop struct {
 }
 
 func (c *topicDrop) Run(out *cmdutil.Console) error {
-	target, err := c.jobURL(c.Job)
+	d, number, err := c.job(c.Job)
 	if err != nil {
 		return err
 	}
-	var done admin.Steered
-	if err := adminclient.Call(out.Ctx, http.MethodDelete, target, nil, adminclient.QueueTimeout, &done); err != nil {
-		return err
-	}
-	return c.WriteResult(out, done, "dropped")
+	return d.Drop(out, number)
 }
 
 // oneSubscription is embedded in the commands that take a subscription.
 type oneSubscription struct {
 	deliveryArgs
-	Subscription string `arg:"" help:"ARN of the subscription, or the target ID of a rule or schedule."`
-}
-
-func (c *oneSubscription) setPaused(out *cmdutil.Console, path, line string) error {
-	target, err := c.subscriptionURL(c.Subscription)
-	if err != nil {
-		return err
-	}
-	var done admin.Paused
-	if err := adminclient.Call(out.Ctx, http.MethodPost, target+path, nil, adminclient.QueueTimeout, &done); err != nil {
-		return err
-	}
-	return c.WriteResult(out, done, line)
+	Subscription string `arg:"" help:"ARN of the subscription."`
 }
 
 type topicPause struct{ oneSubscription }
 
 func (c *topicPause) Run(out *cmdutil.Console) error {
-	return c.setPaused(out, "/pause", "paused; messages stay pending until you run holdfast topic resume")
+	d, err := c.deliveries(c.Subscription)
+	if err != nil {
+		return err
+	}
+	return d.Pause(out)
 }
 
 type topicResume struct {
 	deliveryArgs
 	All          bool   `help:"Resume all paused subscriptions, targets, schedules and event source mappings, for example after a restore."`
-	Subscription string `arg:"" optional:"" help:"ARN of the subscription, or the target ID of a rule or schedule."`
+	Subscription string `arg:"" optional:"" help:"ARN of the subscription."`
 }
 
 // resumeAllTimeout is long because each subscription needs its own Raft commit, and there may be very many.
@@ -116,7 +100,11 @@ func (c *topicResume) Run(out *cmdutil.Console) error {
 	case c.All == (c.Subscription != ""):
 		return cmdutil.UsageError("specify either a subscription ARN or --all")
 	case !c.All:
-		return (&oneSubscription{c.deliveryArgs, c.Subscription}).setPaused(out, "/resume", "resumed")
+		d, err := c.deliveries(c.Subscription)
+		if err != nil {
+			return err
+		}
+		return d.Resume(out)
 	}
 	var done admin.Resumed
 	if err := adminclient.Call(out.Ctx, http.MethodPost, adminclient.URL(c.Admin)+"/subscriptions/resume", nil, resumeAllTimeout, &done); err != nil {

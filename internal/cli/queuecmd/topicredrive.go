@@ -6,15 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/lib/ctxtime"
-	"holdfast.internal/internal/pure/arns"
-	"holdfast.internal/trouble"
 )
 
 type topicRedrive struct {
@@ -24,9 +21,28 @@ type topicRedrive struct {
 	Cancel bool   `help:"Cancel the running redrive. Messages that were already moved are not moved back."`
 }
 
-// Validate checks the flags. Kong calls it after parsing. A zero --rate is rejected, because the node would interpret
-// it as unlimited.
-func (c *topicRedrive) Validate() error {
+// Validate checks the flags. Kong calls it after parsing.
+func (c *topicRedrive) Validate() error { return c.options().Check() }
+
+func (c *topicRedrive) options() RedriveOptions { return RedriveOptions{c.Rate, c.Former, c.Cancel} }
+
+func (c *topicRedrive) Run(out *cmdutil.Console) error {
+	d, err := c.deliveries(c.Subscription)
+	if err != nil {
+		return err
+	}
+	return d.Redrive(out, c.options())
+}
+
+// RedriveOptions holds the flags of a redrive.
+type RedriveOptions struct {
+	Rate   *int
+	Former string
+	Cancel bool
+}
+
+// Check validates the flags. A zero --rate is rejected, because the node would interpret it as unlimited.
+func (c RedriveOptions) Check() error {
 	switch {
 	case c.Cancel && c.Former != "":
 		return errors.New("--cancel cannot be combined with --former")
@@ -40,24 +56,20 @@ func (c *topicRedrive) Validate() error {
 	return nil
 }
 
-// Run succeeds once the redrive has scanned the whole dead-letter queue. The moved messages have become pending
+// Redrive succeeds once the redrive has scanned the whole dead-letter queue. The moved messages have become pending
 // deliveries by then, but may not have been delivered yet.
-func (c *topicRedrive) Run(out *cmdutil.Console) error {
-	target, err := c.subscriptionURL(c.Subscription)
-	if err != nil {
-		return err
-	}
-	target += "/redrive"
+func (d Deliveries) Redrive(out *cmdutil.Console, c RedriveOptions) error {
+	target, command := d.url()+"/redrive", d.command()
 	var committed admin.Committed
 	if err := c.startOrCancel(out, target, &committed); err != nil {
 		return err
 	}
-	progress, err := followRedrive(out, target, committed.Index)
+	progress, err := followRedrive(out, target, command, committed.Index)
 	if err != nil {
-		return fmt.Errorf("the redrive may still be running (GET %s shows its progress, and topic redrive --cancel stops it): %w", target, err)
+		return fmt.Errorf("the redrive may still be running (GET %s shows its progress, and %s redrive --cancel stops it): %w", target, command, err)
 	}
-	text := ProgressText(progress) + skippedText(progress, isTargetID(c.Subscription)) + remainingForSubscription(out, c.Admin, c.Subscription)
-	switch err := c.WriteResult(out, progress, text); {
+	text := ProgressText(progress, command) + skippedText(progress, command != "topic") + remainingForSubscription(out, d.Admin, d.ARN)
+	switch err := d.WriteResult(out, progress, text); {
 	case err != nil || c.Cancel:
 		return err
 	case progress.Failure != "":
@@ -68,7 +80,7 @@ func (c *topicRedrive) Run(out *cmdutil.Console) error {
 	return nil
 }
 
-func (c *topicRedrive) startOrCancel(out *cmdutil.Console, target string, response *admin.Committed) error {
+func (c RedriveOptions) startOrCancel(out *cmdutil.Console, target string, response *admin.Committed) error {
 	if c.Cancel {
 		return adminclient.Call(out.Ctx, http.MethodDelete, target, nil, adminclient.QueueTimeout, response)
 	}
@@ -85,7 +97,7 @@ func (c *topicRedrive) startOrCancel(out *cmdutil.Console, target string, respon
 
 // followRedrive polls a redrive until it ends. It ignores responses from nodes that have not yet applied the log entry
 // at index, which started or cancelled the redrive.
-func followRedrive(out *cmdutil.Console, target string, index uint64) (*admin.RedriveProgress, error) {
+func followRedrive(out *cmdutil.Console, target, command string, index uint64) (*admin.RedriveProgress, error) {
 	told := time.Now()
 	for {
 		var progress admin.RedriveProgress
@@ -97,7 +109,7 @@ func followRedrive(out *cmdutil.Console, target string, index uint64) (*admin.Re
 			return &progress, nil
 		case time.Since(told) >= cmdutil.ProgressEvery:
 			told = time.Now()
-			_, _ = fmt.Fprintln(out.Stderr, ProgressText(&progress))
+			_, _ = fmt.Fprintln(out.Stderr, ProgressText(&progress, command))
 		}
 		if !ctxtime.Sleep(out.Ctx, taskPoll) {
 			return nil, out.Ctx.Err()
@@ -105,22 +117,15 @@ func followRedrive(out *cmdutil.Console, target string, index uint64) (*admin.Re
 	}
 }
 
-// ProgressText formats the progress of a subscription redrive.
-func ProgressText(p *admin.RedriveProgress) string {
+// ProgressText formats the progress of a subscription redrive. command is topic, bus or schedule.
+func ProgressText(p *admin.RedriveProgress, command string) string {
 	switch {
 	case p.Cancelled:
 		return fmt.Sprintf("%d moved, then cancelled", p.Moved)
 	case p.Paused:
-		return fmt.Sprintf("%d moved; the subscription is paused, so the redrive is waiting for holdfast topic resume", p.Moved)
+		return fmt.Sprintf("%d moved; delivery is paused, so the redrive is waiting for holdfast %s resume", p.Moved, command)
 	}
 	return fmt.Sprintf("%d moved", p.Moved)
-}
-
-// isTargetID reports whether the ARN of a subscription names the target of a rule or schedule.
-func isTargetID(subscription string) bool {
-	arn, _ := arns.Parse(subscription)
-	topic, _, _ := strings.Cut(arn.Resource, ":")
-	return trouble.SubjectOfTopic(arns.Key{Account: arn.Account, Name: topic}).Type != trouble.TopicSubject
 }
 
 // skippedText returns one line for each reason why messages stayed in the dead-letter queue.

@@ -16,6 +16,7 @@ type Group struct {
 // Target is the target of a rule or schedule.
 type Target struct {
 	ID                 sns.SubscriptionID
+	Name               string // the Id of a rule's target; empty for a schedule
 	SourceARN          string // ARN of the rule or schedule
 	ARN, DeadLetterARN string
 

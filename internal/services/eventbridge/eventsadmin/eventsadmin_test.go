@@ -227,7 +227,7 @@ func TestDeniedRuleIsAFindingAndItsDeadLettersCanBeRedriven(t *testing.T) {
 		n.put("default", "shop")
 		found := n.ExpectFindings("target-denied rule default/denied", "dead-letters queue dead")
 		n.expectText(found[0], "events.amazonaws.com", ":rule/denied")
-		n.expectText(found[1], "holdfast topic redrive for each of the 2 targets")
+		n.expectText(found[1], "each of the 2 targets", "holdfast bus redrive --account 000000000000 default allowed ")
 		setPolicy("*")
 		n.Expect("POST "+n.targetPath("denied")+"/redrive", "^200 ")
 		time.Sleep(2 * time.Second)
@@ -249,7 +249,7 @@ func TestMissingQueuesAreFindings(t *testing.T) {
 		n.put("default", "bank")
 		n.createQueues("orders", "dead")
 		found = n.ExpectFindings("deliveries-lost bus default")
-		n.expectText(found[0], "for target arn:", "Set a DeadLetterConfig", "rule 000000000000/default/b", "holdfast bus rules")
+		n.expectText(found[0], `for the target "`, "Set a DeadLetterConfig", "rule 000000000000/default/b", "holdfast bus rules")
 	})
 }
 

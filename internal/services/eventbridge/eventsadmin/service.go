@@ -141,7 +141,9 @@ func (s *service) inspectRules(in *targetadmin.Inspector, bus events.BusKey, pre
 	return scanRules(s.node, bus, prefix, after, func(v raftfsm.View, r events.Rule) inspectedRule {
 		rule := inspectedRule{Rule: r, arn: r.ARN(in.Scope)}
 		for _, t := range r.Targets {
-			rule.conditions = append(rule.conditions, in.Inspect(v, topic, target.Target{ID: target.ID(t.Subscription), SourceARN: rule.arn, Spec: t.Spec}))
+			c := in.Inspect(v, topic, target.Target{ID: target.ID(t.Subscription), SourceARN: rule.arn, Spec: t.Spec})
+			c.Name = t.ID
+			rule.conditions = append(rule.conditions, c)
 		}
 		return rule
 	})

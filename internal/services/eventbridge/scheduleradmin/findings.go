@@ -112,7 +112,8 @@ func failed(key scheduler.Key, o scheduler.Outcome) trouble.Problem {
 		Describe: func(site trouble.Site) (string, string) {
 			text := fmt.Sprintf("An occurrence of the schedule was %v. It is the most recent failure in the group.", describeOutcome(o))
 			if o.Result == scheduler.DeadLettered {
-				text += " To retry it, pass the target id that the command shows to holdfast topic redrive. " +
+				text += " To retry it, use " + trouble.CommandLine("holdfast", "schedule", "redrive", "--account", key.Group.Account, "--group="+key.Group.Name) +
+					" " + trouble.Operand(key.Name) + ". " +
 					"If the schedule has been deleted, move the message out of its dead-letter queue with holdfast queue redrive --to."
 			}
 			return text, trouble.CommandLine("holdfast", "schedule", "list", "--account", key.Group.Account, "--group="+key.Group.Name, "--admin", site.Admin)
