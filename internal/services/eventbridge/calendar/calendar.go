@@ -23,6 +23,7 @@ import (
 type Dialect uint8
 
 // The dialects. The Rule dialect has no at(), and its rate() requires a singular unit if and only if the value is 1.
+// The Scheduler dialect ignores case, and lets cron() omit the year.
 const (
 	Scheduler Dialect = iota
 	Rule
@@ -43,11 +44,16 @@ type Schedule struct {
 	at     time.Time
 	period time.Duration
 	cron   *cron
+
+	lenient bool // the expression has a spelling that needs lenientVersion
 }
+
+// lenientVersion is the state version from which all nodes can parse AWS's undocumented spellings.
+const lenientVersion = 6
 
 var (
 	expressionSyntax = regexp.MustCompile(`^(at|rate|cron)\((.*)\)$`)
-	rateSyntax       = regexp.MustCompile(`^([0-9]+) +(minute|hour|day)(s?)$`)
+	rateSyntax       = regexp.MustCompile(`^([0-9]+) *(minute|hour|day)(s?)$`)
 	rateUnits        = map[string]time.Duration{"minute": time.Minute, "hour": time.Hour, "day": 24 * time.Hour}
 )
 
@@ -57,17 +63,20 @@ func Parse(d Dialect, expression, zone string) (s Schedule, err error) {
 	if err != nil {
 		return s, err
 	}
+	if name, _, _ := strings.Cut(expression, "("); d == Scheduler && name != strings.ToLower(name) {
+		expression, s.lenient = strings.ToLower(name)+expression[len(name):], true
+	}
 	switch m := expressionSyntax.FindStringSubmatch(expression); {
 	case m == nil:
 		err = errors.New("expected at(), rate() or cron()")
 	case m[1] == "cron":
-		s.cron, err = parseCron(m[2], location)
+		err = s.parseCron(d, m[2], location)
 	case m[1] == "rate":
-		s.period, err = parseRate(d, m[2])
+		err = s.parseRate(d, m[2])
 	case d == Rule:
 		err = errors.New("a rule cannot use at()")
 	default:
-		s.at, err = parseAt(m[2], location)
+		err = s.parseAt(m[2], location)
 	}
 	if err != nil {
 		return Schedule{}, fmt.Errorf("%w: %w", ErrExpression, err)
@@ -77,30 +86,48 @@ func Parse(d Dialect, expression, zone string) (s Schedule, err error) {
 
 // parseAt parses the argument of at(). It accepts a local time that a clock change skips: unlike cron, at() has no
 // other occurrence, so it fires as if the clock had not changed yet.
-func parseAt(text string, zone *time.Location) (time.Time, error) {
+func (s *Schedule) parseAt(text string, zone *time.Location) error {
 	const layout = "2006-01-02T15:04:05"
+	if len(text) == len(layout)-len(":05") {
+		text, s.lenient = text+":00", true
+	}
+	days := 0
+	if date, endOfDay := strings.CutSuffix(text, "T24:00:00"); endOfDay {
+		text, days, s.lenient = date+"T00:00:00", 1, true
+	}
 	wall, err := time.Parse(layout, text)
 	if err != nil || wall.Format(layout) != text { // time.Parse also accepts fractions of a second
-		return time.Time{}, errors.New("expected a valid local time as yyyy-mm-ddThh:mm:ss, without Z or an offset; ScheduleExpressionTimezone sets the time zone")
+		return errors.New("expected a valid local time as yyyy-mm-ddThh:mm:ss, without Z or an offset; ScheduleExpressionTimezone sets the time zone")
 	}
-	t, _ := instant(wall, zone)
-	return t, nil
+	s.at, _ = instant(wall.AddDate(0, 0, days), zone)
+	return nil
 }
 
-func parseRate(d Dialect, text string) (time.Duration, error) {
-	m := rateSyntax.FindStringSubmatch(text)
-	if m == nil {
-		return 0, errors.New("expected a whole number of minutes, hours or days")
+func (s *Schedule) parseRate(d Dialect, text string) error {
+	lower := strings.ToLower(text)
+	lenient := lower != text || !strings.Contains(text, " ")
+	m := rateSyntax.FindStringSubmatch(lower)
+	if m == nil || lenient && d == Rule {
+		return errors.New("expected a whole number of minutes, hours or days")
 	}
 	unit := rateUnits[m[2]]
 	n, err := strconv.ParseInt(m[1], 10, 64)
 	if limit := int64(math.MaxInt64 / unit); err != nil || n < 1 || n > limit {
-		return 0, fmt.Errorf("the value must be from 1 to %d", limit)
+		return fmt.Errorf("the value must be from 1 to %d", limit)
 	}
 	if singular := m[3] == ""; d == Rule && singular != (n == 1) {
-		return 0, errors.New("the unit must be singular for 1, and plural otherwise")
+		return errors.New("the unit must be singular for 1, and plural otherwise")
 	}
-	return time.Duration(n) * unit, nil
+	s.period, s.lenient = time.Duration(n)*unit, s.lenient || lenient
+	return nil
+}
+
+// Since returns the state version from which all nodes can parse the expression, or 0 if every release can.
+func (s Schedule) Since() uint32 {
+	if s.lenient {
+		return lenientVersion
+	}
+	return 0
 }
 
 // OneTime reports whether the expression is at().

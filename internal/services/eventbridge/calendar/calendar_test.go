@@ -2,6 +2,7 @@ package calendar
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -69,6 +70,48 @@ func TestOccurrences(t *testing.T) {
 	}
 }
 
+// The spellings come from recordings of PutRule and CreateSchedule.
+func TestUndocumentedSpellingsNeedStateVersion6(t *testing.T) {
+	from := utc(t, "2027-01-01T00:01")
+	occurrences := func(s Schedule) (list []time.Time) {
+		for next, ok := s.Next(from); ok && len(list) < 200; next, ok = s.After(from, next) {
+			list = append(list, next)
+		}
+		return list
+	}
+	const never = "cron(0 0 1 1 ? 1970)"
+	for _, c := range []struct {
+		dialect      Dialect
+		given, plain string
+	}{
+		{Rule, "cron(5, 0, 1, *, ?, *)", "cron(5 0 1 * ? *)"},
+		{Rule, "cron(0/5, 9-18, ?, *, MON-FRI, *)", "cron(0/5 9-18 ? * MON-FRI *)"},
+		{Rule, "cron(,0,,30 0 L, * ? *,)", "cron(0,30 0 L * ? *)"},
+		{Rule, "cron(0/0 * * * ? *)", "cron(0 * * * ? *)"},
+		{Rule, "cron(7/0 1/0 ? * MON/0 *)", "cron(7 1 ? * MON *)"},
+		{Rule, "cron(0/61 * * * ? *)", "cron(0/60 * * * ? *)"},
+		{Rule, "cron(*/120 0/48 * * ? *)", "cron(0 0 * * ? *)"},
+		{Rule, "cron(0 0 1 1 ? 2200)", never},
+		{Rule, "cron(0 0 1 1 ? 9999/2)", never},
+		{Rule, "cron(0 0 1 1 ? 2030-9999)", "cron(0 0 1 1 ? 2030/1)"},
+		{Scheduler, "cron(0 12 * * ?)", "cron(0 12 * * ? *)"},
+		{Scheduler, "cron(0 12 ? * MON)", "cron(0 12 ? * MON *)"},
+		{Scheduler, "CRON(0 12 * * ? *)", "cron(0 12 * * ? *)"},
+		{Scheduler, "Rate(5 minutes)", "rate(5 minutes)"},
+		{Scheduler, "rate(1 Day)", "rate(1 day)"},
+		{Scheduler, "rate(1minutes)", "rate(1 minutes)"},
+		{Scheduler, "AT(2030-01-01T00:00:00)", "at(2030-01-01T00:00:00)"},
+		{Scheduler, "at(2030-01-01T09:30)", "at(2030-01-01T09:30:00)"},
+		{Scheduler, "at(2030-02-28T24:00:00)", "at(2030-03-01T00:00:00)"},
+	} {
+		given, err := Parse(c.dialect, c.given, "")
+		plain := mustParse(t, c.plain, "")
+		if err != nil || given.Since() != 6 || plain.Since() != 0 || !slices.EqualFunc(occurrences(given), occurrences(plain), time.Time.Equal) {
+			t.Errorf("%s: got %v and the versions %d and %d, want the occurrences of %s", c.given, err, given.Since(), plain.Since(), c.plain)
+		}
+	}
+}
+
 func TestRateKeepsItsRhythm(t *testing.T) {
 	s, first, now := mustParse(t, "rate(7 minutes)", ""), utc(t, "2027-01-01T00:00"), utc(t, "2027-01-01T01:00")
 	if next, _ := s.After(first, now); !next.Equal(utc(t, "2027-01-01T01:03")) || s.Count(first, now) != 8 {
@@ -94,14 +137,16 @@ func TestInvalidExpressionsAreRejected(t *testing.T) {
 			}
 		}
 	}
-	reject(Rule, "at(2030-01-01T00:00:00)", "rate(1 hours)", "rate(2 day)")
+	reject(Rule, "at(2030-01-01T00:00:00)", "rate(1 hours)", "rate(2 day)",
+		"rate(5 DAYS)", "rate(5days)", "Rate(5 days)", "cron(0 0 * * ?)")
 	reject(Scheduler, "", "every(day)", " rate(5 minutes)", "rate(5 minutes)\n",
 		"at(2030-02-30T00:00:00)", "at(2030-01-01T00:00:00Z)", "at(2030-01-01T00:00:00.5)", "at(2030-01-01T1:00:00)",
-		"rate()", "rate(5)", "rate(0 days)", "rate(-1 days)", "rate(5 seconds)", "rate(5 DAYS)", "rate( 5 days )", "rate(999999 days)")
+		"at(2030-01-01T24:30:00)", "at(2030-01-01t00:00)", "EVERY",
+		"rate()", "rate(5)", "rate(0 days)", "rate(-1 days)", "rate(5 seconds)", "rate( 5 days )", "rate(999999 days)")
 	for _, fields := range []string{
-		"", "0 0 * * ?", "0 0 0 * * ? *", "0 0 * * * *", "0 0 ? * ? *", "0 0 1 * MON *", "? 0 * * ? *", "60 0 * * ? *", "0 24 * * ? *",
-		"0 0 0 * ? *", "0 0 32 * ? *", "0 0 * 13 ? *", "0 0 ? * 0 *", "0 0 ? * 8 *", "0 0 * * ? 1969", "0 0 * * ? 2200", "0 0 * * ? 2030-2029",
-		"*/0 0 * * ? *", "1, 0 * * ? *", "1-2-3 0 * * ? *", "+1 0 * * ? *", "0 0 W * ? *", "0 0 1,2W * ? *", "0 0 1,L * ? *", "0 0 L-31 * ? *",
+		"", "0 0 * * *", "0 0 0 * * ? *", "0 0 * * * *", "0 0 ? * ? *", "0 0 1 * MON *", "? 0 * * ? *", "60 0 * * ? *", "0 24 * * ? *",
+		"0 0 0 * ? *", "0 0 32 * ? *", "0 0 * 13 ? *", "0 0 ? * 0 *", "0 0 ? * 8 *", "0 0 * * ? 1969", "0 0 * * ? 10000", "0 0 * * ? 2030-2029",
+		"*/0 0 * * ? *", "1-5/0 0 * * ? *", "0/x 0 * * ? *", ", 0 * * ? *", "0, 30 12 * * ? *", "1-2-3 0 * * ? *", "+1 0 * * ? *", "0 0 W * ? *", "0 0 1,2W * ? *", "0 0 1,L * ? *", "0 0 L-31 * ? *",
 		"0 0 ? * 2#6 *", "0 0 ? * 2#1,3#2 *", "0 0 ? * 1-2L *", "0 0 ? * JAN *",
 	} {
 		reject(Scheduler, "cron("+fields+")")

@@ -63,6 +63,10 @@ func putRule(r *awsapi.Request) error {
 	if err != nil {
 		return err
 	}
+	schedule, _ := calendar.Parse(calendar.Rule, c.Config.Schedule, "") // valid or absent
+	if err := r.RequireVersion(schedule.Since()); err != nil {
+		return err
+	}
 	if _, err := awsapi.Do[any](r, c); err != nil {
 		return err
 	}

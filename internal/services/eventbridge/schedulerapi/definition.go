@@ -174,3 +174,9 @@ func (d *definition) plan(now clustertime.Time) (clustertime.Time, error) {
 	}
 	return first, err
 }
+
+// since returns the state version from which all nodes can fire the schedule, which must have passed plan.
+func (d *definition) since() uint32 {
+	expression, _ := calendar.Parse(calendar.Scheduler, d.config.Expression, d.config.Zone)
+	return expression.Since()
+}

@@ -25,6 +25,9 @@ func putSchedule(r *awsapi.Request) error {
 	if c.First, err = d.plan(c.PlannedAt); err != nil {
 		return err
 	}
+	if err := r.RequireVersion(d.since()); err != nil {
+		return err
+	}
 	if d.enabled { // disabling must work even if the target is no longer valid
 		if err := targetapi.Check(r, d.config.Target); err != nil {
 			return err
