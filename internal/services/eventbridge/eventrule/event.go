@@ -21,6 +21,10 @@ const (
 // byteCostVersion is the state version from which patterns and paths are charged for the bytes that they read.
 const byteCostVersion = 6
 
+// awsInputVersion is the state version from which inputs follow AWS in three cases: a missing InputPath yields {},
+// <aws.events.event> has its time in milliseconds, and a template without paths can contain text such as <br>.
+const awsInputVersion = 6
+
 // Failure describes why a delivery failed permanently.
 type Failure struct {
 	Problem target.Problem
@@ -37,13 +41,15 @@ var (
 // Event is an event shared by all the rules and targets that process it. It is parsed lazily, when a pattern first
 // needs it. Its text must be valid JSON. It is not safe for concurrent use.
 type Event struct {
-	// StateVersion selects how the cost of an operation is computed. It does not affect results.
+	// StateVersion selects how inputs are built, and how the cost of an operation is computed.
 	StateVersion uint32
 
 	json    string
 	payload sns.Payload       // the event in the form that patterns match against
 	values  map[string]string // cached JSON value for each recently used path, or "" if the path is absent
-	summary string            // cached value of the <aws.events.event> variable
+
+	summary        string // cached value of the <aws.events.event> variable
+	summaryVersion uint32 // StateVersion of summary, because a fan-out can span an upgrade
 
 	last match // cached, because a rule's pattern is matched once for each of its targets in a row
 }

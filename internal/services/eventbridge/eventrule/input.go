@@ -2,6 +2,7 @@ package eventrule
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,6 +19,15 @@ type Input struct {
 	placeholders []placeholder
 	work         int // number of path segments and placeholders, used to compute the cost
 	size         int
+	since        uint32
+}
+
+// Since returns the state version from which all nodes can compile the input, or 0 if every release can.
+func (in *Input) Since() uint32 {
+	if in == nil {
+		return 0
+	}
+	return in.since
 }
 
 // Size is an upper estimate of the memory of the Input and its InputConfig, in bytes. It is the same on every platform.
@@ -51,7 +61,11 @@ func (in *Input) build(e *Event, rule Rule, ingested int64) (body string, size i
 	case Constant:
 		return in.text, len(in.text), nil
 	case Path:
-		if body = cmp.Or(e.values[in.text], "null"); len(body) > target.MaxBodySize {
+		missing := "{}"
+		if e.StateVersion < awsInputVersion {
+			missing = "null"
+		}
+		if body = cmp.Or(e.values[in.text], missing); len(body) > target.MaxBodySize {
 			return "", 0, ErrInputTooLarge
 		}
 		return body, len(body), nil
@@ -90,10 +104,15 @@ var summaryPaths = []string{"$.id", "$.account", "$.detail-type", "$.time", "$.s
 // summarize returns the event without its detail, using AWS's member names and order (source: AWS recording
 // test_input_transformer_predefined_variables).
 func (e *Event) summarize() string {
-	if e.summary == "" {
+	if e.summary == "" || e.summaryVersion != e.StateVersion {
 		at := func(path string) string { return cmp.Or(e.values[path], "null") }
+		when := at("$.time")
+		if t, err := time.Parse(`"2006-01-02T15:04:05Z"`, when); err == nil && e.StateVersion >= awsInputVersion {
+			when = strconv.FormatInt(t.UnixMilli(), 10)
+		}
+		e.summaryVersion = e.StateVersion
 		e.summary = `{"id":` + at("$.id") + `,"account":` + at("$.account") + `,"detailType":` + at("$.detail-type") +
-			`,"time":` + at("$.time") + `,"source":` + at("$.source") + `,"region":` + at("$.region") +
+			`,"time":` + when + `,"source":` + at("$.source") + `,"region":` + at("$.region") +
 			`,"resources":` + at("$.resources") + `,"version":` + at("$.version") + `}`
 	}
 	return e.summary

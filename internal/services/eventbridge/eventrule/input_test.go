@@ -113,6 +113,34 @@ func TestInput(t *testing.T) {
 	}
 }
 
+func TestInputsThatChangeInStateVersion6(t *testing.T) {
+	e := eventrule.NewEvent(`{"time":"2026-01-02T03:04:05Z","detail":{"null":null}}`)
+	summary := func(time string) string {
+		return `{"id":null,"account":null,"detailType":null,"time":` + time + `,"source":null,"region":null,"resources":null,"version":null}`
+	}
+	for _, tt := range []struct {
+		config eventrule.InputConfig
+		want   map[uint32]string
+	}{
+		{path("$.detail.missing"), map[uint32]string{5: `null`, 6: `{}`}},
+		{path("$.detail.null"), map[uint32]string{5: `null`, 6: `null`}},
+		{template(`<aws.events.event>`), map[uint32]string{5: summary(`"2026-01-02T03:04:05Z"`), 6: summary(`1767323045000`)}},
+		{template(`"one<br>two"`), map[uint32]string{6: `"one<br>two"`}},
+		{template(`{"html":"<b><aws.events.rule-name></b>"}`), map[uint32]string{6: `{"html":"<b>r</b>"}`}},
+	} {
+		in := compile(t, tt.config)
+		if _, old := tt.want[5]; old != (in.Since() == 0) {
+			t.Errorf("%s: needs state version %d", tt.config.Text, in.Since())
+		}
+		for version, want := range tt.want {
+			e.StateVersion = version
+			if got, _, failure := in.Apply(e, rule, 0); got != want || failure != nil {
+				t.Errorf("%s in version %d: got %s, %v; want %s", tt.config.Text, version, got, failure, want)
+			}
+		}
+	}
+}
+
 func TestObjectInAStringOfAJSONTemplateIsInvalidJSON(t *testing.T) {
 	in := compile(t, template(`{"v": "<v>"}`, "v"))
 	for value, want := range map[string]*eventrule.Failure{`{"a":1}`: eventrule.ErrInvalidJSON, `["a"]`: eventrule.ErrInvalidJSON, `[1,{}]`: nil} {

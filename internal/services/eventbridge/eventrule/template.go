@@ -21,6 +21,8 @@ type placeholder struct {
 	context  context
 }
 
+func (p placeholder) name(template string) string { return template[p.from+1 : p.to-1] }
+
 // context is the syntactic position of a placeholder in its template.
 type context byte
 
@@ -41,11 +43,14 @@ func (in *Input) compileTemplate(paths []NamedPath) *InputError {
 		return err
 	}
 	in.placeholders = findPlaceholders(in.text)
+	if len(paths) == 0 {
+		in.keepUndeclaredAsText(declared)
+	}
 	var withNulls strings.Builder
 	var end int32
 	for i := range in.placeholders {
 		p := &in.placeholders[i]
-		name := in.text[p.from+1 : p.to-1]
+		name := p.name(in.text)
 		variable, ok := declared[name]
 		if !ok {
 			return invalid("InputTemplate", " contains invalid placeholder %s.", name)
@@ -59,6 +64,15 @@ func (in *Input) compileTemplate(paths []NamedPath) *InputError {
 	}
 	in.work += len(in.placeholders)
 	return nil
+}
+
+// keepUndeclaredAsText drops the undeclared placeholders inside strings. Outside a string, they cannot be valid JSON.
+func (in *Input) keepUndeclaredAsText(declared map[string]string) {
+	isText := func(p placeholder) bool { return p.context != asValue && declared[p.name(in.text)] == "" }
+	if slices.ContainsFunc(in.placeholders, isText) {
+		in.placeholders = slices.Clone(slices.DeleteFunc(in.placeholders, isText)) // Size does not cover the freed capacity
+		in.since = awsInputVersion
+	}
 }
 
 // declare maps each allowed placeholder name to its JSON path or predefined variable.

@@ -42,8 +42,8 @@ func (s *State) DueTimers(now clustertime.Time) iter.Seq[timer.Timer] {
 			define := func([]byte) (timer.Definition, error) {
 				return timer.Definition{Rule: true, ARN: r.arn, Expression: r.Schedule}, nil
 			}
-			delivery := func(_ arns.Scope, now clustertime.Time, event []byte) sns.DeliverToTargets {
-				command, _ := r.deliveryOf(event, now)
+			delivery := func(_ arns.Scope, version uint32, now clustertime.Time, event []byte) sns.DeliverToTargets {
+				command, _ := r.deliveryOf(event, now, version)
 				return command
 			}
 			if r.wake > now || !yield(timer.Timer{ID: r.ResourceID(), Revision: r.revision, Due: r.Due, Define: define, Delivery: delivery}) {
@@ -103,7 +103,7 @@ func (s *State) countMissed(e fsm.Entry, key BusKey, missed uint64) {
 
 // deliver sends an event to all of the rule's targets, or to none if any target lacks capacity.
 func (r *Rule) deliver(e fsm.Entry, event []byte) (accepted bool, steps int) {
-	command, steps := r.deliveryOf(event, e.Now())
+	command, steps := r.deliveryOf(event, e.Now(), e.Version())
 	bodies := make([][]byte, len(command.Entries))
 	for i, entry := range command.Entries {
 		bodies[i] = entry.Body
@@ -114,8 +114,9 @@ func (r *Rule) deliver(e fsm.Entry, event []byte) (accepted bool, steps int) {
 }
 
 // deliveryOf returns the command that sends a scheduled event to the rule's targets, and the cost of their inputs.
-func (r *Rule) deliveryOf(event []byte, now clustertime.Time) (command sns.DeliverToTargets, steps int) {
+func (r *Rule) deliveryOf(event []byte, now clustertime.Time, version uint32) (command sns.DeliverToTargets, steps int) {
 	parsed := eventrule.NewEvent(string(event))
+	parsed.StateVersion = version
 	command.Topic = r.Bus.Topic()
 	for i := range r.Targets {
 		m := r.transform(&r.Targets[i], parsed, now)

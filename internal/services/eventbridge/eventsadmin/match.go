@@ -45,6 +45,7 @@ func (s *service) match(w http.ResponseWriter, r *http.Request) {
 		ID: dryRunID, Source: entry.Source, DetailType: entry.DetailType, Detail: entry.Detail, Resources: entry.Resources,
 		Account: b.Account, Region: s.node.Settings().Region, Time: run.now,
 	}).Append(nil)))
+	run.event.StateVersion = s.node.Settings().Version
 	for rule := range s.inspectRules(s.inspector(), b.BusKey, r.FormValue("prefix"), page.After) {
 		if run.bodyBytes >= maxMatchText || r.Context().Err() != nil {
 			page.End()

@@ -16,14 +16,14 @@ const (
 	maxPath  = 256
 )
 
-// readInput reads and validates a target's Input, InputPath or InputTransformer.
+// readInput reads and validates a target's Input, InputPath or InputTransformer. An empty string counts as absent.
 func readInput(item awsshape.Input, targetID string) (eventrule.InputConfig, error) {
 	var given []eventrule.InputConfig
-	if item.Has("Input") {
-		given = append(given, eventrule.InputConfig{Kind: eventrule.Constant, Text: item.Text("Input", 0, maxInput)})
+	if text := item.Text("Input", 0, maxInput); text != "" {
+		given = append(given, eventrule.InputConfig{Kind: eventrule.Constant, Text: text})
 	}
-	if item.Has("InputPath") {
-		given = append(given, eventrule.InputConfig{Kind: eventrule.Path, Text: item.Text("InputPath", 0, maxPath)})
+	if text := item.Text("InputPath", 0, maxPath); text != "" {
+		given = append(given, eventrule.InputConfig{Kind: eventrule.Path, Text: text})
 	}
 	if transformer, ok := item.Structure("InputTransformer"); ok {
 		given = append(given, readTransformer(transformer))

@@ -92,6 +92,10 @@ func putTargets(r *awsapi.Request) error {
 		return err
 	}
 	for _, t := range c.Targets {
+		input, _ := eventrule.Compile(t.Input) // readInput has validated it
+		if err := r.RequireVersion(input.Since()); err != nil {
+			return err
+		}
 		if err := targetapi.Check(r, t.Spec); err != nil {
 			return err
 		}

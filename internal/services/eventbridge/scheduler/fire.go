@@ -75,7 +75,7 @@ func (s *schedule) timer() timer.Timer {
 	key := s.key() // read now, because the closure below runs without the state's lock, which guards s.group
 	return timer.Timer{
 		ID: key.ResourceID(), Revision: s.revision, Due: s.due, Earliest: s.earliest, Stored: true, Body: s.revision, Define: s.definition,
-		Delivery: func(scope arns.Scope, _ clustertime.Time, payload []byte) sns.DeliverToTargets {
+		Delivery: func(scope arns.Scope, _ uint32, _ clustertime.Time, payload []byte) sns.DeliverToTargets {
 			return delivery(scope, key, s.decodeConfig().Target, payload)
 		},
 	}

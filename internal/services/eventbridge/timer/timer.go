@@ -50,7 +50,7 @@ type Timer struct {
 	Define func(stored []byte) (Definition, error)
 	// Delivery returns the command that would deliver a payload, so that the worker can check the destinations'
 	// capacity before proposing. It is called without the state's lock.
-	Delivery func(scope arns.Scope, now clustertime.Time, payload []byte) sns.DeliverToTargets
+	Delivery func(scope arns.Scope, version uint32, now clustertime.Time, payload []byte) sns.DeliverToTargets
 }
 
 // Definition specifies when a timer fires, and with what payload.

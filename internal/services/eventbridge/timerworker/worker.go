@@ -158,7 +158,7 @@ func (w *timerWorker) lacksCapacity(t dueTimer, payload []byte, now clustertime.
 		return false, 0
 	}
 	defer func() { _ = recover() }() // after a panic, propose anyway: apply hits the same panic and contains it
-	delivery := t.Delivery(settings.ARNs(), now, payload)
+	delivery := t.Delivery(settings.ARNs(), settings.Version, now, payload)
 	for _, e := range delivery.Entries {
 		size += len(e.Body)
 	}
