@@ -55,6 +55,10 @@ func putMetricAlarm(r *awsapi.Request) error {
 	if err := checkAccounts(r, c.Config.Metrics); err != nil {
 		return err
 	}
+	compiled, _ := metricquery.CompileAlarm(c.Config.Queries()) // readAlarm has validated them
+	if err := r.RequireVersion(compiled.Since()); err != nil {
+		return err
+	}
 	c.Account = r.Caller.Account
 	_, err = awsapi.Do[any](r, c)
 	return err

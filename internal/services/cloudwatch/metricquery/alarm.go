@@ -71,6 +71,14 @@ func (a *Alarm) newEvaluation(store *metricstore.Store, account string) *evaluat
 	return &evaluation{cost: cost{maxSteps: maxAlarmSteps}, plan: a.plan, store: store, account: account, forAlarm: true}
 }
 
+// Since returns the state version from which all nodes can evaluate the alarm, or 0 if every release can.
+func (a *Alarm) Since() (version uint32) {
+	for _, q := range a.plan.queries {
+		version = max(version, q.since)
+	}
+	return version
+}
+
 // Period returns the period of the alarm, in seconds.
 func (a *Alarm) Period() int { return a.result.period }
 

@@ -68,6 +68,22 @@ func TestLateSampleDoesNotHideTheOtherMinutesOfItsPeriod(t *testing.T) {
 	}
 }
 
+func TestAlarmOnTheGrowthOfADeadLetterQueue(t *testing.T) {
+	h := historyOf("0 0 0 0 0 0", "0 0 0 0 0 6")
+	a := compileAlarm(t, statOf("m1", "A", maximum, 120), statOf("m2", "B", maximum, 120), returned(expressionOf("e", "RATE(m1+m2)")))
+	if got, want := format(a.Evaluate(h.store, account, h.now, 3)), "- 0 0.05"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestAlarmKnowsTheStateVersionThatItNeeds(t *testing.T) {
+	for text, want := range map[string]uint32{"-FILL(m1,REPEAT)+SUM(m2)": 0, "m1+RATE(m2)": 6, "m1^2": 6, "FILL(m1,LINEAR)": 6} {
+		if got := compileAlarm(t, withInputs(text)...).Since(); got != want {
+			t.Errorf("%s: got %d, want %d", text, got, want)
+		}
+	}
+}
+
 func TestRejectedAlarms(t *testing.T) {
 	m1 := statOf("m1", "A", sum, 60)
 	for want, queries := range map[string][]metricdata.Query{

@@ -51,6 +51,35 @@ func TestMetricMath(t *testing.T) {
 	})
 }
 
+func TestSeriesFunctions(t *testing.T) {
+	checkExpressions(t, historyOf("60 180 - 60 0", "- 1 - - 100", "1 ? 3 - 5"), map[string]string{
+		"ABS(m2-m1)":                  "60 179 - 60 100",
+		"ABS(-2)*m2":                  "- 2 - - 200",
+		"CEIL(m1/100)":                "1 2 - 1 0",
+		"FLOOR(m1/100)":               "0 1 - 0 0",
+		"LOG10(m2)":                   "- 0 - - 2",
+		"FLOOR(LOG(m1))":              "4 5 - 4 -",
+		"-m2^2*2":                     "- -2 - - -20000",
+		"m2*2^3^2":                    "- 512 - - 51200",
+		"m2^-1":                       "- 1 - - 0.01",
+		"DIFF(m1)":                    "- 120 - -120 -60",
+		"DIFF_TIME(m1)":               "- 60 - 120 60",
+		"RATE(m1)":                    "- 2 - -1 -1",
+		"RATE(m1+m1)":                 "- 4 - -2 -2",
+		"DIFF([m1,m2])":               "- 120 - -120 -60; - - - - 99",
+		"DIFF(m3)":                    "- ? ? - 2",
+		"FILL(m2,LINEAR)":             "- 1 34 67 100",
+		"FILL(m3,LINEAR)":             "1 ? 3 4 5",
+		"FILL(m2+m3*0,LINEAR)":        "0 ? 0 50 100",
+		"FILL(IF(m3>3,m3),LINEAR)":    "- ? ? ? 5",
+		"TIME_SERIES(MAX(m2))":        "100 100 100 100 100",
+		"MINUTE(m3)":                  "0 ? 2 3 4", // the history begins on Friday, 2027-01-15, at 08:00
+		"HOUR(m2)*10+DAY(m2)":         "85 85 85 85 85",
+		"YEAR(m2)-MONTH(m2)*DATE(m2)": "2012 2012 2012 2012 2012",
+		"EPOCH(m2)-1800000000":        "0 60 120 180 240",
+	})
+}
+
 // The inputs and results are the examples in "Using metric math" of the CloudWatch User Guide.
 func TestMetricMathAsDocumented(t *testing.T) {
 	checkExpressions(t, historyOf("30 20 0 0", "20 - 20 -"), map[string]string{
@@ -100,8 +129,9 @@ func TestRejectedExpressions(t *testing.T) {
 	for text, want := range map[string]string{
 		"ANOMALY_DETECTION_BAND(m1)": "Error in query 'e': Holdfast does not support the function ANOMALY_DETECTION_BAND.",
 		"sum(m1)":                    "the function sum",
-		"m1^2":                       "the operator ^",
-		"FILL(m1,LINEAR)":            "LINEAR",
+		"m1+RATE(1)":                 "argument of RATE",
+		"ABS(m1,m2)":                 "number of arguments for ABS",
+		"TIME_SERIES(m1)":            "must be a scalar",
 		"m1+":                        "expected an operand, found the end",
 		"m1 m2":                      "expected the end, found 'm2'",
 		"(m1":                        "expected ')'",
@@ -118,6 +148,7 @@ func TestRejectedExpressions(t *testing.T) {
 		"[m1]+[m2]":                  "Two arrays",
 
 		strings.Repeat("-", maxNesting) + "m1": "32 levels",
+		strings.Repeat("1^", 1000) + "m1":      "32 levels",
 		strings.Repeat("(", 2000):              "32 levels",
 		strings.Repeat("m1+", 683):             "2048 characters",
 

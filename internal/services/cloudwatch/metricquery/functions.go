@@ -1,6 +1,9 @@
 package metricquery
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // function computes a value from arguments on the same grid. It follows "Metric math syntax and
 // functions" in the CloudWatch User Guide.
@@ -11,6 +14,7 @@ var operators = map[string]function{
 	"-":   arithmetic(func(a, b float64) float64 { return a - b }),
 	"*":   arithmetic(func(a, b float64) float64 { return a * b }),
 	"/":   arithmetic(func(a, b float64) float64 { return a / b }),
+	"^":   arithmetic(math.Pow),
 	"==":  predicate(func(a, b float64) bool { return a == b }),
 	"!=":  predicate(func(a, b float64) bool { return a != b }),
 	"<":   predicate(func(a, b float64) bool { return a < b }),
@@ -28,7 +32,8 @@ var (
 	or  = predicate(func(a, b float64) bool { return a != 0 || b != 0 })
 )
 
-// functions lists the metric math functions, except FILL, METRICS and SEARCH, which have their own syntax.
+// functions lists the metric math functions, except seriesFunctions and FILL, METRICS and SEARCH, which have their own
+// syntax.
 var functions = map[string]struct {
 	function         function
 	minArgs, maxArgs int
@@ -138,22 +143,6 @@ func fill(e *evaluation, g grid, args []value) (value, error) {
 		}
 		return p[1]
 	})
-}
-
-// fillRepeat implements FILL with REPEAT. Missing periods that follow an unknown period become unknown.
-func fillRepeat(e *evaluation, g grid, args []value) (value, error) {
-	if args[0].kind == scalarKind {
-		return value{}, needsSeries("FILL")
-	}
-	result, err := e.pointwise(g, args, func(p []Point) Point { return p[0] })
-	for _, s := range result.series {
-		for i := 1; i < len(s.points); i++ {
-			if s.points[i].State == Missing {
-				s.points[i] = s.points[i-1]
-			}
-		}
-	}
-	return result, err
 }
 
 func period(_ *evaluation, g grid, args []value) (value, error) {

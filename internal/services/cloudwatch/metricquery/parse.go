@@ -29,6 +29,7 @@ type expression struct {
 	metrics    []metrics
 	lookup     string // "SEARCH" or "SELECT" if the expression uses it to look up metrics
 	period     int    // in seconds; set if a SEARCH specifies a period
+	since      uint32 // state version from which all nodes can evaluate the expression; 0 if every release can
 }
 
 // precedence lists the binary operators, from lowest to highest precedence.
@@ -60,21 +61,29 @@ func (p *parser) parseBinary(level int) node {
 		operator := operators[p.next()]
 		left = call{operator, []node{left, p.parseBinary(level + 1)}}
 	}
-	if p.peek() == "^" {
-		p.fail(unsupported("the operator ^"))
-	}
 	return left
 }
 
+// parseOperand parses a power with optional signs. The operator ^ groups from the right, and binds tighter than a sign.
 func (p *parser) parseOperand() node {
 	p.depth++
 	defer func() { p.depth-- }()
 	if p.depth > maxNesting {
 		p.fail(errorf("The expression exceeds the limit of %d levels of nesting.", maxNesting))
 	}
-	switch token := p.peek(); {
-	case p.accept("-"):
+	if p.accept("-") {
 		return call{operators["-"], []node{number(0), p.parseOperand()}}
+	}
+	base := p.parsePrimary()
+	if !p.accept("^") {
+		return base
+	}
+	p.since = seriesFunctionsVersion
+	return call{operators["^"], []node{base, p.parseOperand()}}
+}
+
+func (p *parser) parsePrimary() node {
+	switch token := p.peek(); {
 	case p.accept("("):
 		inner := p.parseBinary(0)
 		p.expect(")")
@@ -119,7 +128,9 @@ func (p *parser) parseCall(name string) node {
 		return p.parseFill()
 	}
 	f, ok := functions[name]
-	if !ok {
+	if unary := seriesFunctions[name]; unary != nil {
+		f.function, f.minArgs, f.maxArgs, p.since = unary, 1, 1, seriesFunctionsVersion
+	} else if !ok {
 		p.fail(unsupported("the function " + name))
 	}
 	args := p.parseList(")")
@@ -144,7 +155,7 @@ func (p *parser) parseFill() node {
 	p.expect(",")
 	switch {
 	case p.accept("LINEAR"):
-		p.fail(unsupported("FILL with LINEAR"))
+		c.function, p.since = fillLinear, seriesFunctionsVersion
 	case !p.accept("REPEAT"):
 		c = call{fill, append(c.args, p.parseBinary(0))}
 	}
