@@ -1,6 +1,8 @@
 package raftfsm
 
 import (
+	"time"
+
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -41,10 +43,14 @@ func (o outlet) Deliver(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	if outcome != sns.Delivered {
 		return outcome, steps
 	}
-	return o.send(sqs.CopyEntry{
+	entry := sqs.CopyEntry{
 		Queue: queueKeyOf(c.Queue), Body: c.Body, Size: c.Size, GroupID: c.GroupID, DeduplicationID: c.DeduplicationID,
 		Copy: sqs.Copy{Receiver: c.Subscription, Shape: shapeOf(c), Generation: c.Generation, Note: c.Note},
-	}), steps
+	}
+	if c.Target != nil && c.Target.Universal.HasDelay && c.Note == "" {
+		entry.Delay = new(time.Duration(c.Target.Universal.DelaySeconds) * time.Second)
+	}
+	return o.send(entry), steps
 }
 
 // permits calls state.permits with the machine's policy cache and the current cluster time.
@@ -67,7 +73,7 @@ func (o outlet) permitsTarget(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	switch {
 	case !allowed:
 		return sns.QueueDenied, steps
-	case c.DeduplicationID != "" && !o.state.queues.DeduplicatesByContent(queue):
+	case c.DeduplicationID != "" && !c.Target.Universal.HasDeduplicationID && !o.state.queues.DeduplicatesByContent(queue):
 		return sns.Unsuitable, steps
 	}
 	return sns.Delivered, steps

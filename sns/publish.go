@@ -136,23 +136,31 @@ func CheckIDs(topic TopicKey, contentBased bool, groupID, deduplicationID string
 func (s *State) publish(at *Moment, t *topic, e *PublishEntry, urgent bool, left *int) PublishResult {
 	stored := Stored{At: at.Now, SignatureVersion: t.settings.version}
 	if IsFIFO(t.key.Name) {
-		window := at.Rules.DedupWindow
-		t.dedup.Forget(at.Now, window, forgottenByPublish)
-		key, known, ok := t.original(at, e)
-		if ok {
-			t.counters.Deduplicated++
+		if known, duplicate := t.sequence(at, e); duplicate {
 			return PublishResult{MessageID: known.ID, SequenceNumber: known.Sequence}
 		}
-		t.lastSequence++
 		stored.SequenceNumber, stored.SignatureVersion = t.lastSequence, 0
-		if window > 0 {
-			t.dedup.Add(key, dedup.Original{At: at.Now, ID: e.MessageID, Sequence: t.lastSequence})
-		}
 	}
 	f := &fanOut{record: appendStored(nil, &stored, e.Content), size: e.Size}
 	f.urgent = urgent && at.Version >= boundsVersion && !IsFIFO(t.key.Name) // overtaking would break a FIFO topic's order
 	s.accept(at, t, f, left)
 	return PublishResult{MessageID: e.MessageID, SequenceNumber: stored.SequenceNumber, Body: f.body, Copies: f.copies}
+}
+
+// sequence advances a FIFO topic's lastSequence for a publish, unless the publish duplicates an earlier one.
+func (t *topic) sequence(at *Moment, e *PublishEntry) (known dedup.Original, duplicate bool) {
+	window := at.Rules.DedupWindow
+	t.dedup.Forget(at.Now, window, forgottenByPublish)
+	key, known, duplicate := t.original(at, e)
+	if duplicate {
+		t.counters.Deduplicated++
+		return known, true
+	}
+	t.lastSequence++
+	if window > 0 {
+		t.dedup.Add(key, dedup.Original{At: at.Now, ID: e.MessageID, Sequence: t.lastSequence})
+	}
+	return known, false
 }
 
 // accept counts a publish and starts its fan-out.

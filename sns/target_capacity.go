@@ -62,7 +62,7 @@ func (s *State) checkFullTargets(at *Moment, t *topic, text []byte, forwarded bo
 			body = match.Body
 		}
 		s.spendOnCheck(len(body) / bytesPerStep) // a destination topic or bus parses the body again
-		if err := s.checkDestination(at, t, t.ids[id].target(), body, forwarded); err != nil {
+		if err := s.checkDestination(at, t, t.ids[id].target(), &targetBody{text: body}, forwarded); err != nil {
 			return err
 		}
 	}
@@ -71,16 +71,16 @@ func (s *State) checkFullTargets(at *Moment, t *topic, text []byte, forwarded bo
 
 // checkDestination returns an error if a target's destination has no capacity for a body. A missing or damaged
 // destination passes the check, because that is handled as a failed delivery.
-func (s *State) checkDestination(at *Moment, t *topic, state *targetState, body []byte, forwarded bool) *Error {
+func (s *State) checkDestination(at *Moment, t *topic, state *targetState, b *targetBody, forwarded bool) *Error {
 	switch state.destination.Kind {
 	case target.Topic:
 		if dest := s.topics[state.topicKey()]; dest != nil && !dest.damaged {
-			return s.checkTopic(at, dest, body)
+			return s.checkTopic(at, dest, b)
 		}
 		return nil
 	case target.Bus:
 		if dest := s.internal[state.topicKey()]; dest != nil && !forwarded {
-			return s.checkEvents(at, dest, []EventEntry{{JSON: body}}, t.isBus())
+			return s.checkEvents(at, dest, []EventEntry{{JSON: b.text}}, t.isBus())
 		}
 		return nil
 	case target.Queue, target.Function:
@@ -93,15 +93,15 @@ func (s *State) checkDestination(at *Moment, t *topic, state *targetState, body 
 
 // checkTopic implements checkDestination for a topic. Unlike a client's publish, a target's publish is also rejected if
 // it would reach a subscription that is at its limit of pending deliveries.
-func (s *State) checkTopic(at *Moment, dest *topic, body []byte) *Error {
-	if s.isBacklogged(at, dest, 1, len(body)) || s.hasTooManyJobs(at, dest) {
+func (s *State) checkTopic(at *Moment, dest *topic, b *targetBody) *Error {
+	if s.isBacklogged(at, dest, 1, b.size()) || s.hasTooManyJobs(at, dest) {
 		return throttled()
 	}
 	queues, outboxes := dest.stillFull(at), dest.outboxesWith(s.jobLimits.perSubscription)
 	if len(queues)+len(outboxes) == 0 {
 		return checkAccount(at, dest)
 	}
-	left, entries := maxCheckSteps, []PublishEntry{{Content: AppendMessage(nil, &Message{Text: body})}}
+	left, entries := maxCheckSteps, []PublishEntry{{Content: AppendMessage(nil, &Message{Text: b.text, Texts: b.texts, Attributes: b.attributes})}}
 	err := dest.checkQuotas(at, queues, entries, &left)
 	if err == nil && len(outboxes) > 0 && dest.fullReceiver(at, outboxes, &entries[0], &left) != nil {
 		err = throttled()

@@ -1,9 +1,8 @@
 package sns
 
 import (
-	"crypto/sha256"
+	"cmp"
 	"encoding/binary"
-	"encoding/hex"
 
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
@@ -25,14 +24,19 @@ type targetBody struct {
 	// redriven marks a redriven dead letter. It bypasses FIFO deduplication, because dead letters with equal text that
 	// failed hours apart now arrive together.
 	redriven bool
+	messageOptions
 }
 
 // recordOf encodes a message and returns a fanOut with that record, which is not stored yet.
 func recordOf(at *Moment, m *Message, signatureVersion byte) *fanOut {
+	return sequencedRecordOf(at, m, signatureVersion, 0)
+}
+
+func sequencedRecordOf(at *Moment, m *Message, signatureVersion byte, sequence uint64) *fanOut {
 	const overhead = 64
-	m.Unfit = !at.Owner.ValidText(m.Text)
+	m.Unfit = !at.Owner.ValidText(m.TextFor(SQS))
 	record := make([]byte, 0, overhead+len(m.TopicARN)+len(m.GroupID)+len(m.DeduplicationID)+len(m.TraceHeader)+len(m.Text))
-	record = AppendMessage(appendStored(record, &Stored{At: at.Now, SignatureVersion: signatureVersion}, nil), m)
+	record = AppendMessage(appendStored(record, &Stored{At: at.Now, SequenceNumber: sequence, SignatureVersion: signatureVersion}, nil), m)
 	return &fanOut{record: record, size: len(m.Text)}
 }
 
@@ -43,8 +47,10 @@ func (b *targetBody) record(at *Moment, t *topic, groupID, deduplicationID strin
 	if b.shared != nil && groupID == "" {
 		return b.shared
 	}
-	spend(left, len(b.text)/bytesPerStep)
-	f := recordOf(at, &Message{ID: b.id, TopicARN: t.key.Name, Text: b.text, TraceHeader: b.trace, GroupID: groupID, DeduplicationID: deduplicationID}, 0)
+	spend(left, b.size()/bytesPerStep)
+	m := b.message(t.key.Name)
+	m.GroupID, m.DeduplicationID = cmp.Or(groupID, m.GroupID), cmp.Or(deduplicationID, m.DeduplicationID)
+	f := recordOf(at, &m, 0)
 	f.parse()
 	return f
 }
@@ -110,13 +116,12 @@ func (t *targetState) topicKey() TopicKey {
 
 func (s *State) sendToQueue(at *Moment, t *topic, sub *subscription, b *targetBody, left *int) Outcome {
 	state := sub.target()
-	c := Copy{Queue: state.queue(), Topic: t.key, Subscription: sub.id, Shape: Raw, Size: len(b.text), GroupID: state.GroupID, Target: &state.Target}
+	c := Copy{Queue: state.queue(), Topic: t.key, Subscription: sub.id, Shape: Raw, Size: b.size(), GroupID: cmp.Or(state.GroupID, b.groupID), Target: &state.Target}
 	if IsFIFO(c.Queue.Name) {
 		if c.GroupID == "" {
 			return Unsuitable
 		}
-		sum := sha256.Sum256(b.text)
-		c.DeduplicationID = hex.EncodeToString(sum[:])
+		c.DeduplicationID, _ = b.fifoID()
 	}
 	f := b.record(at, t, c.GroupID, c.DeduplicationID, left)
 	if !f.canBeRaw {
@@ -140,9 +145,9 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 		return destinationGone
 	case dest.damaged:
 		return destinationDamaged
-	case IsFIFO(dest.key.Name) || len(b.text) == 0:
+	case len(b.text) == 0, IsFIFO(dest.key.Name) && CheckIDs(dest.key, dest.settings.contentBased, b.groupID, b.deduplicationID) != nil:
 		return Unsuitable
-	case len(b.text) > int(dest.settings.maxSize):
+	case b.size() > int(dest.settings.maxSize):
 		return tooLargeForTopic
 	}
 	denied, steps := at.Owner.DeniesPublish(state.Sender(), dest.key.Account, dest.key.Name)
@@ -150,9 +155,16 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 		return topicDenied
 	}
 	scope := arns.Scope{Partition: at.Partition, Region: state.destination.Region}
-	m := Message{ID: deriveMessageID(at, sub.id, dest.counters.Published), TopicARN: scope.Topic(dest.key), Text: b.text, TraceHeader: b.trace}
-	f := recordOf(at, &m, dest.settings.version)
-	f.fromTarget = at.Version >= boundsVersion
+	m := b.message(scope.Topic(dest.key))
+	m.ID, m.DeduplicationID = deriveMessageID(at, sub.id, dest.counters.Published), ""
+	signatureVersion, sequence := dest.settings.version, uint64(0)
+	if IsFIFO(dest.key.Name) {
+		if signatureVersion, sequence = 0, s.sequenceFor(at, dest, b, &m); sequence == 0 {
+			return Deduplicated
+		}
+	}
+	f := sequencedRecordOf(at, &m, signatureVersion, sequence)
+	f.size, f.fromTarget = b.size(), at.Version >= boundsVersion
 	s.publishNested(at, dest, f, left)
 	return Delivered
 }
@@ -210,7 +222,8 @@ func (c DeliverToTargets) apply(s *State, at Moment) (Result, *Error) {
 			return nil, Invalid(ReasonBadParameter, "Target")
 		}
 		state := targetState{Target: e.Target, destination: target.ParseDestination(e.Target.ARN)}
-		if err := s.checkDestination(&at, t, &state, e.Body, false); err != nil && !e.Invalid {
+		b, valid := e.body()
+		if err := s.checkDestination(&at, t, &state, &b, false); err != nil && valid {
 			return nil, err
 		}
 	}
@@ -218,10 +231,11 @@ func (c DeliverToTargets) apply(s *State, at Moment) (Result, *Error) {
 	for i := range c.Entries {
 		e := &c.Entries[i]
 		sub := s.openTarget(t, &e.Target)
-		b := targetBody{id: deriveMessageID(&at, sub.id, t.jobTable().lastJob), text: e.Body}
+		b, valid := e.body()
+		b.id = deriveMessageID(&at, sub.id, t.jobTable().lastJob)
 		spend(&left, 1)
 		switch {
-		case e.Invalid:
+		case !valid:
 			s.failBody(&at, t, sub, &b, invalidInput, &left)
 		case len(b.text) > target.MaxBodySize:
 			b.text = b.text[:target.MaxBodySize] // truncate, because the size limit also applies to the dead letter

@@ -13,7 +13,7 @@ func (s *State) LacksCapacity(at Moment, c DeliverToTargets) bool {
 	}
 	for _, e := range c.Entries {
 		state := targetState{Target: e.Target, destination: target.ParseDestination(e.Target.ARN)}
-		if !e.Invalid && s.scratchFor(&state).checkDestination(&at, t, &state, e.Body, false) != nil {
+		if b, valid := e.body(); valid && s.scratchFor(&state).checkDestination(&at, t, &state, &b, false) != nil {
 			return true
 		}
 	}
@@ -32,7 +32,7 @@ func (s *State) RedriveWaits(at Moment, key SubscriptionKey, note string, record
 		return true
 	}
 	b, ok := redrivenBody(&at, o.topic, sub, parseNote(note), record, &left)
-	return ok && !s.scratchFor(sub.target()).canRedeliver(&at, o.topic, sub.target(), b.text)
+	return ok && !s.scratchFor(sub.target()).canRedeliver(&at, o.topic, sub.target(), &b)
 }
 
 // scratchFor returns a shallow copy of the state on which a reader can safely check a destination. A check modifies

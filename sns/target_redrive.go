@@ -124,7 +124,7 @@ func (s *State) redeliver(at *Moment, o *Outbox, l DeadLetter, record []byte, le
 	switch {
 	case !ok:
 		return letterSkipped
-	case !s.canRedeliver(at, t, sub.target(), b.text):
+	case !s.canRedeliver(at, t, sub.target(), &b):
 		return letterPostponed
 	case !at.DeadLetters.Take(o.redrive.queue, l):
 		return letterSkipped
@@ -141,7 +141,7 @@ func (s *State) redeliver(at *Moment, o *Outbox, l DeadLetter, record []byte, le
 
 // canRedeliver reports whether a destination has capacity for a dead letter. The account's quota, which dead letters
 // may have filled, is ignored for a queue or function, because the move does not add to the number of messages.
-func (s *State) canRedeliver(at *Moment, t *topic, state *targetState, body []byte) bool {
+func (s *State) canRedeliver(at *Moment, t *topic, state *targetState, b *targetBody) bool {
 	switch state.destination.Kind {
 	case target.Queue:
 		return at.Quotas == nil || !at.Quotas.AtQueueQuota(state.queue())
@@ -149,7 +149,7 @@ func (s *State) canRedeliver(at *Moment, t *topic, state *targetState, body []by
 		return !s.isFull(at, t, state, false)
 	case target.Topic, target.Bus:
 	}
-	return s.checkDestination(at, t, state, body, false) == nil
+	return s.checkDestination(at, t, state, b, false) == nil
 }
 
 // redrivenBody returns the body to deliver for a dead letter, or false if the dead letter must stay in its queue. If
@@ -161,6 +161,9 @@ func redrivenBody(at *Moment, t *topic, sub *subscription, note failureNote, rec
 		return b, false
 	}
 	b = targetBody{id: m.ID, text: m.Text, trace: m.TraceHeader, redriven: true}
+	if at.Version >= target.UniversalVersion && !t.isBus() {
+		b.messageOptions = optionsOf(m)
+	}
 	if sub.target().destination.Kind == target.Bus {
 		// A schedule's body for a non-bus target is its raw Input, which may not be an event or may claim any source.
 		isInput := !t.isBus() && target.ParseDestination(note.targetARN).Kind != target.Bus

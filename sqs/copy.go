@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"slices"
+	"time"
 )
 
 // Copy distinguishes messages that share one stored body: it identifies each message's receiver and format. State only
@@ -52,6 +53,7 @@ type CopyEntry struct {
 	// DeduplicationID is empty on standard queues. From CopyDeduplicationVersion on, a FIFO
 	// queue neither checks nor remembers a copy that has none.
 	DeduplicationID string
+	Delay           *time.Duration // overrides the delay of a standard queue; nil: no override
 }
 
 // CopyDeduplicationVersion is the state version from which a copy can bypass deduplication.
@@ -67,6 +69,9 @@ func (s *State) SendCopy(at Moment, c CopyEntry) *Error {
 	}
 	s.observe(q)
 	e := SendEntry{Size: c.Size, Delay: QueueDefault, GroupID: c.GroupID, DeduplicationID: c.DeduplicationID}
+	if c.Delay != nil {
+		e.Delay = *c.Delay
+	}
 	if q.send(at, e, c.Body, origin{copy: c.Copy}).Body != 0 {
 		s.expectSent(at, q)
 		s.recount(q)

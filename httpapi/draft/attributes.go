@@ -10,7 +10,7 @@ import (
 	"holdfast.internal/sqs"
 )
 
-var publishAttributes = wire.Map{Query: "MessageAttributes", Entry: "entry", Key: "Name", Value: "Value"}
+var publishAttributes = wire.Map{JSON: "MessageAttributes", Query: "MessageAttributes", Entry: "entry", Key: "Name", Value: "Value"}
 
 // maxAttributeName is the longest name of a message attribute, in bytes.
 const maxAttributeName = 256

@@ -6,16 +6,14 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/export"
+	"holdfast.internal/internal/httpapi/awsscalar"
 	"holdfast.internal/sqs"
 )
-
-// MaxTrace is the maximum length of a trace header in bytes. AWS documents no limit.
-const MaxTrace = 1024
 
 // TraceHeader returns the request's trace header, or "" if it is not valid as a message's AWSTraceHeader attribute.
 func (r *Request) TraceHeader() string {
 	trace := r.HTTP.Request.Header.PeekCanonical(headerTrace)
-	if len(trace) > MaxTrace || !sqs.ValidText(trace) {
+	if len(trace) > awsscalar.MaxTrace || !sqs.ValidText(trace) {
 		return ""
 	}
 	return string(trace)

@@ -104,7 +104,15 @@ type Spec struct {
 	CheckPolicy   bool   // a queue's policy must allow each delivery, as for a rule's target without RoleArn
 	// HonorsDeny is Sender.HonorsDeny. It is set when a command is applied, so snapshots have it and commands do not.
 	HonorsDeny bool
+	Universal  Universal
 }
+
+// The flags of an encoded Spec. Schedules keep encoded Specs without a state version, so a flag announces the fields
+// that were added later.
+const (
+	checkPolicyFlag = 1 << iota
+	universalFlag
+)
 
 // SpecFields writes or reads a Spec, without HonorsDeny.
 func SpecFields(f *fields.Walk, s Spec) Spec {
@@ -113,7 +121,19 @@ func SpecFields(f *fields.Walk, s Spec) Spec {
 	s.GroupID = f.Text(s.GroupID)
 	s.MaxAgeSeconds = fields.UpTo(f, s.MaxAgeSeconds, math.MaxInt32)
 	s.MaxRetries = int16(fields.UpTo(f, int(s.MaxRetries), math.MaxInt16))
-	s.CheckPolicy = f.Bool(s.CheckPolicy)
+	var flags byte
+	if s.CheckPolicy {
+		flags |= checkPolicyFlag
+	}
+	if s.Universal != (Universal{}) {
+		flags |= universalFlag
+	}
+	flags = fields.UpTo(f, flags, checkPolicyFlag|universalFlag)
+	s.CheckPolicy = flags&checkPolicyFlag != 0
+	if flags&universalFlag != 0 {
+		s.Universal = universalFields(f, s.Universal)
+		f.Check(s.Universal != Universal{}, "empty universal target")
+	}
 	return s
 }
 

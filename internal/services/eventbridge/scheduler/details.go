@@ -45,8 +45,12 @@ func detailsFields(f *fields.Walk, d Details) Details {
 
 // Definition returns what package timerworker needs to know about a schedule.
 func Definition(c Config, d Details) timer.Definition {
-	return timer.Definition{
+	definition := timer.Definition{
 		ARN: d.ARN, Expression: c.Expression, Zone: c.Zone, Start: c.Start, End: c.End,
 		Input: d.Input, DetailType: d.DetailType, Source: d.Source,
 	}
+	if c.Target.Universal.Set {
+		definition.Universal = c.Target.ARN
+	}
+	return definition
 }

@@ -103,7 +103,7 @@ func (s *State) listSchedules(c ListSchedules) (page Page) {
 				return page
 			}
 			if matches {
-				page.Schedules = append(page.Schedules, Summary{sc.key(), sc.enabled, sc.created, sc.modified, sc.decodeConfig().Target.ARN})
+				page.Schedules = append(page.Schedules, Summary{sc.key(), sc.enabled, sc.created, sc.modified, sc.decodeConfig().Target.RequestedARN()})
 			}
 		}
 	}

@@ -60,6 +60,9 @@ func describe(command any) (info fsm.CommandInfo) {
 		info.Grows = len(c.Set) > 0
 	case PutSchedule:
 		info.Bodies, info.Grows = 1, c.Enabled || !c.Update || c.Size > maxUnthrottledSize
+		if c.Target.Universal.Set {
+			info.Since = target.UniversalVersion
+		}
 	case Fire:
 		info.Bodies, info.Since = timer.Batch(c).Bodies(), timer.Batch(c).Since()
 		info.Grows, info.Accepted = info.Bodies > 0, true

@@ -41,5 +41,5 @@ func offlineInput(action, name string, body []byte) (input, error) {
 	if err != nil {
 		return input{}, awsapi.Malformed(err)
 	}
-	return input{awsshape.Read(members, errValidation), action, name, arns.Scope{Region: checkRegion}, checkAccount}, nil
+	return input{awsshape.Read(members, errValidation), action, name, arns.Scope{Region: checkRegion}, checkAccount, true}, nil
 }

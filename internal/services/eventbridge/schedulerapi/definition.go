@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"holdfast.internal/internal/httpapi/awsshape"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/eventbridge/calendar"
 	"holdfast.internal/internal/services/eventbridge/scheduler"
 	"holdfast.internal/internal/services/eventbridge/targetapi"
 	"holdfast.internal/internal/services/eventbridge/timerworker"
+	"holdfast.internal/internal/services/eventbridge/universal"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sqs"
 )
@@ -85,10 +87,27 @@ func (in input) definition() (d definition, err error) {
 			return d, targetapi.Unsupported(member, "")
 		}
 	}
+	if universal.Supports(spec.ARN) {
+		if spec.ARN, spec.Universal, err = in.resolve(spec.ARN, d.details.Input); err != nil {
+			return d, err
+		}
+	}
 	if d.config.Target, err = targetapi.Parse(spec, in.scope, in.account); err != nil {
 		return d, err
 	}
 	return d, cmp.Or(d.checkTiming(), d.checkPayload())
+}
+
+// resolve returns the destination and the options of a universal target.
+func (in input) resolve(arn, request string) (string, target.Universal, error) {
+	destination, options, err := universal.Resolve(arn, request, in.scope.Region, in.account)
+	if err != nil {
+		return "", options, errValidation.With(err.Error())
+	}
+	if a, _ := arns.Parse(destination); in.offline {
+		destination = strings.Join([]string{"arn", a.Partition, a.Service, in.scope.Region, in.account, a.Resource}, ":")
+	}
+	return destination, options, nil
 }
 
 // date reads and validates a timestamp member. It returns 0 if the member is absent.
@@ -167,6 +186,8 @@ func (d *definition) plan(now clustertime.Time) (clustertime.Time, error) {
 		err = validationError("Invalid Schedule Expression %s. Reason: %s.", d.config.Expression, calendar.Reason(err))
 	case errors.Is(err, calendar.ErrZone):
 		err = validationError("Invalid timezone %s. Use a name from the IANA time zone database, such as Europe/Berlin.", d.config.Zone)
+	case errors.Is(err, universal.ErrInput):
+		err = errValidation.With(err.Error())
 	case errors.Is(err, timerworker.ErrDetail):
 		err = validationError("Target.Input must be a JSON object for an event bus.")
 	case errors.Is(err, timerworker.ErrPayloadTooLarge):
@@ -176,7 +197,10 @@ func (d *definition) plan(now clustertime.Time) (clustertime.Time, error) {
 }
 
 // since returns the state version from which all nodes can fire the schedule, which must have passed plan.
-func (d *definition) since() uint32 {
+func (d *definition) since() (since uint32) {
+	if d.config.Target.Universal.Set {
+		since = target.UniversalVersion
+	}
 	expression, _ := calendar.Parse(calendar.Scheduler, d.config.Expression, d.config.Zone)
-	return expression.Since()
+	return max(since, expression.Since())
 }

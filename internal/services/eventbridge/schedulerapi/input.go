@@ -35,10 +35,11 @@ type input struct {
 	name    string // resource name or ARN from the URL path
 	scope   arns.Scope
 	account string
+	offline bool // scope and account are placeholders
 }
 
 func inputOf(r *awsapi.Request) input {
-	return input{awsshape.Read(r.In, errValidation), r.Action.Name, r.Format.(call).Name, r.Settings.ARNs(), r.Caller.Account}
+	return input{awsshape.Read(r.In, errValidation), r.Action.Name, r.Format.(call).Name, r.Settings.ARNs(), r.Caller.Account, false}
 }
 
 // subject returns the schedule or group that a request names. The handler, authorization, error messages and audit log

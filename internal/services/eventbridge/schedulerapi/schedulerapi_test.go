@@ -269,8 +269,8 @@ func TestInvalidSchedulesAreRejectedAndNotStored(t *testing.T) {
 		"KinesisParameters is not supported by Holdfast.": func(in *request) {
 			in.Target.KinesisParameters = &types.KinesisParameters{PartitionKey: new("k")}
 		},
-		"The universal target aws-sdk:sqs:sendMessage is not supported by Holdfast.": func(in *request) {
-			in.Target.Arn = new("arn:aws:scheduler:::aws-sdk:sqs:sendMessage")
+		"The universal target aws-sdk:sqs:purgeQueue is not supported by Holdfast.": func(in *request) {
+			in.Target.Arn = new("arn:aws:scheduler:::aws-sdk:sqs:purgeQueue")
 		},
 		"A target in another account is not supported": func(in *request) { in.Target.Arn = new("arn:aws:sqs:us-east-1:222222222222:q") },
 		"must be the ARN of a standard queue":          func(in *request) { in.Target.DeadLetterConfig = &types.DeadLetterConfig{Arn: arn("sqs", "d.fifo")} },

@@ -110,7 +110,7 @@ func readSchedule(r *awsapi.Request, key scheduler.Key) (s scheduler.Schedule, d
 }
 
 func writeTarget(out awsshape.Output, t target.Spec, d scheduler.Details) {
-	out.Text("Arn", t.ARN)
+	out.Text("Arn", t.RequestedARN())
 	out.Text("RoleArn", d.RoleARN)
 	out.OptionalText("Input", d.Input)
 	out.Structure("RetryPolicy", func() {

@@ -7,6 +7,7 @@ import (
 	"holdfast.internal/delivery"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
@@ -16,8 +17,11 @@ func Check(r *awsapi.Request, t target.Spec) error {
 	switch d := target.ParseDestination(t.ARN); {
 	case d.Kind == target.Function:
 		return checkFunction(r, t.ARN, d.Name)
+	case t.Universal.HasDeduplicationID:
 	case d.Kind == target.Queue && sqs.IsFIFO(d.Name):
 		return checkDeduplication(r, queueKey(d))
+	case d.Kind == target.Topic && sns.IsFIFO(d.Name):
+		return checkTopicDeduplication(r, sns.TopicKey{Account: d.Account, Name: d.Name})
 	}
 	return nil
 }
@@ -47,6 +51,20 @@ func checkDeduplication(r *awsapi.Request, queue sqs.QueueKey) error {
 	}
 	if !slices.Contains(found.Result.(sqs.GetQueueAttributesResult).Attributes, sqs.Attribute{Name: "ContentBasedDeduplication", Value: "true"}) {
 		return invalid("A FIFO queue as a target requires content-based deduplication. Set ContentBasedDeduplication on %s.", queue.Name)
+	}
+	return nil
+}
+
+func checkTopicDeduplication(r *awsapi.Request, topic sns.TopicKey) error {
+	found, err := r.Inspect(sns.GetTopicAttributes{Topic: topic})
+	if _, unavailable := errors.AsType[*sns.Error](err); unavailable {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(found.Result.(sns.GetTopicAttributesResult).Attributes, sns.Attribute{Name: sns.ContentBasedDeduplication, Value: "true"}) {
+		return invalid("A FIFO topic requires MessageDeduplicationId in Target.Input, or ContentBasedDeduplication on %s.", topic.Name)
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ import (
 type Spec struct {
 	ARN, DeadLetterARN, GroupID string
 	MaxRetries, MaxAgeSeconds   *int
+	Universal                   target.Universal // if set, ARN is the destination that the target's Input names
 }
 
 var (
@@ -47,10 +48,12 @@ func Parse(s Spec, scope arns.Scope, account string) (target.Spec, error) {
 	d, err := parseDestination(s.ARN, scope, account)
 	retries, retriesErr := limit("MaximumRetryAttempts", s.MaxRetries, 0, target.MaxRetries)
 	age, ageErr := limit("MaximumEventAgeInSeconds", s.MaxAgeSeconds, target.MinAgeSeconds, target.MaxAgeSeconds)
-	if err := cmp.Or(err, checkGroupID(s.GroupID, d), checkDeadLetterQueue(s.DeadLetterARN, scope, account), retriesErr, ageErr); err != nil {
+	if err := cmp.Or(err, checkGroupID(s, d), checkDeadLetterQueue(s.DeadLetterARN, scope, account), retriesErr, ageErr); err != nil {
 		return target.Spec{}, err
 	}
-	return target.Spec{ARN: s.ARN, DeadLetterARN: s.DeadLetterARN, GroupID: s.GroupID, MaxRetries: int16(retries), MaxAgeSeconds: int32(age)}, nil
+	return target.Spec{
+		ARN: s.ARN, DeadLetterARN: s.DeadLetterARN, GroupID: s.GroupID, MaxRetries: int16(retries), MaxAgeSeconds: int32(age), Universal: s.Universal,
+	}, nil
 }
 
 func parseDestination(arn string, scope arns.Scope, account string) (target.Destination, error) {
@@ -58,7 +61,7 @@ func parseDestination(arn string, scope arns.Scope, account string) (target.Dest
 	d := target.ParseDestination(arn)
 	switch {
 	case isARN && a.Service == "scheduler" && strings.HasPrefix(a.Resource, "aws-sdk:"):
-		return d, Unsupported("The universal target "+a.Resource, supportedTargets)
+		return d, Unsupported("The universal target "+a.Resource, "Only schedules can have one: "+target.SendMessage+" or "+target.Publish+".")
 	case isARN && a.Service == "events" && strings.HasPrefix(a.Resource, "api-destination/"):
 		return d, Unsupported("An API destination", "Target a topic with an HTTP subscription.")
 	case isARN && awsapi.IsLabel(a.Service) && !slices.Contains([]string{"sqs", "sns", "lambda", "events"}, a.Service):
@@ -71,8 +74,6 @@ func parseDestination(arn string, scope arns.Scope, account string) (target.Dest
 		return d, Unsupported("A target in another region", "The cluster's region is "+scope.Region+".")
 	case d.Account != account:
 		return d, Unsupported("A target in another account", "Target a topic that the other account subscribes to.")
-	case d.Kind == target.Topic && sns.IsFIFO(d.Name):
-		return d, Unsupported("A FIFO topic as a target", supportedTargets)
 	}
 	return d, nil
 }
@@ -91,8 +92,13 @@ func hasValidName(d target.Destination) bool {
 	return false
 }
 
-func checkGroupID(id string, d target.Destination) error {
-	switch {
+func checkGroupID(s Spec, d target.Destination) error {
+	switch id := s.GroupID; {
+	case s.Universal.Set && id != "":
+		return invalid("SqsParameters is not valid for a universal target. Put MessageGroupId into Target.Input.")
+	case s.Universal.Set:
+	case d.Kind == target.Topic && sns.IsFIFO(d.Name):
+		return Unsupported("A FIFO topic as a target", supportedTargets+" A schedule can use the universal target "+target.Publish+".")
 	case id == "" && d.Kind == target.Queue && sqs.IsFIFO(d.Name):
 		return invalid("A FIFO queue as a target requires SqsParameters.MessageGroupId.")
 	case id != "" && d.Kind != target.Queue:

@@ -24,7 +24,7 @@ func TestParseFillsInTheRetryPolicy(t *testing.T) {
 		}
 	}
 	want := target.Spec{ARN: arn("sqs", "q.fifo"), DeadLetterARN: arn("sqs", "d"), GroupID: "g", MaxAgeSeconds: 60}
-	if got, err := Parse(Spec{want.ARN, want.DeadLetterARN, "g", new(0), new(60)}, scope, account); got != want || err != nil {
+	if got, err := Parse(Spec{want.ARN, want.DeadLetterARN, "g", new(0), new(60), target.Universal{}}, scope, account); got != want || err != nil {
 		t.Errorf("got %+v, %v; want %+v", got, err, want)
 	}
 }
@@ -41,7 +41,7 @@ func TestParseNamesWhatItRejects(t *testing.T) {
 		{Spec{ARN: arn("sns", "bus@events")}, "not in correct format"},
 		{Spec{ARN: arn("lambda", "layer:l")}, "not in correct format"},
 		{Spec{ARN: arn("events", "event-bus/a/b")}, "not in correct format"},
-		{Spec{ARN: "arn:aws:scheduler:::aws-sdk:sqs:sendMessage"}, "The universal target aws-sdk:sqs:sendMessage is not supported by Holdfast."},
+		{Spec{ARN: "arn:aws:scheduler:::aws-sdk:sqs:sendMessage"}, "The universal target aws-sdk:sqs:sendMessage is not supported by Holdfast. Only schedules"},
 		{Spec{ARN: arn("events", "api-destination/d/1")}, "An API destination is not supported by Holdfast. Target a topic with an HTTP subscription."},
 		{Spec{ARN: arn("kinesis", "stream/s")}, "A target of the service kinesis is not supported by Holdfast."},
 		{Spec{ARN: "arn:aws:sqs:other:" + account + ":q"}, "A target in another region is not supported"},

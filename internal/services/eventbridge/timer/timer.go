@@ -62,6 +62,8 @@ type Definition struct {
 	Input            string           // if empty, the payload is a Scheduled Event
 	// If Source is set, the payload is an event for a bus, with Input as its detail.
 	DetailType, Source string
+	// If Universal is set, it is the ARN of a universal target's queue or topic, and Input is the request.
+	Universal string
 }
 
 // Action is what a Firing does to its timer. The numeric values are persisted.

@@ -13,6 +13,7 @@ import (
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/eventbridge/eventformat"
 	"holdfast.internal/internal/services/eventbridge/timer"
+	"holdfast.internal/internal/services/eventbridge/universal"
 	"holdfast.internal/pure/clustertime"
 )
 
@@ -23,7 +24,7 @@ var (
 )
 
 // newPayload returns the payload of one occurrence.
-func newPayload(d timer.Definition, scheduled clustertime.Time) (payload []byte, _ error) {
+func newPayload(d timer.Definition, scheduled clustertime.Time) (payload []byte, err error) {
 	id := uuid.New()
 	input := d.Input
 	if strings.Contains(input, "<aws.scheduler.") {
@@ -37,6 +38,10 @@ func newPayload(d timer.Definition, scheduled clustertime.Time) (payload []byte,
 	switch {
 	case d.Rule:
 		payload = eventformat.RuleEvent(id.String(), d.ARN, int64(scheduled))
+	case d.Universal != "":
+		if payload, err = universal.Message(d.Universal, input); err != nil {
+			return nil, err
+		}
 	case d.Source != "":
 		arn, _ := arns.Parse(d.ARN)
 		event := eventformat.Event{

@@ -11,7 +11,7 @@ import (
 
 // Plan checks that a definition can be fired and returns its first due time, which is always positive, or
 // clustertime.Never if there is no occurrence. An error wraps calendar.ErrExpression, calendar.ErrZone,
-// ErrPayloadTooLarge or ErrDetail.
+// ErrPayloadTooLarge, ErrDetail or universal.ErrInput.
 func Plan(d timer.Definition, now clustertime.Time) (clustertime.Time, error) {
 	times, err := newTimetable(d)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/sqs/sqsdraft"
 	"holdfast.internal/sqs"
 )
 
@@ -35,7 +36,7 @@ func auditResources(r *request, p awsapi.Parameters, account string) (resources 
 			queue(sqs.QueueKey{Account: a.Account, Name: a.Resource})
 		}
 	default:
-		key, _ := parseQueueURL(p.Text("QueueUrl"))
+		key, _ := sqsdraft.ParseQueueURL(p.Text("QueueUrl"))
 		queue(cmp.Or(key, pathQueue(r)))
 	}
 	p.Map("attributes", attributesMap)

@@ -1,7 +1,6 @@
 package sqsapi
 
 import (
-	"holdfast.internal/httpapi/draft"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -22,22 +21,6 @@ func onSendBatch(r *request, action string) error {
 		return err
 	}
 	return onQueue(r, "sqs:SetQueueAttributes")
-}
-
-// validateImportedAttributes validates message attributes, but also accepts those that an SNS raw delivery can carry.
-func validateImportedAttributes(attributes []sqs.MessageAttribute) *sqs.Error {
-	if len(attributes) > sqs.MaxMessageAttributes {
-		return sqs.ValidateMessageAttributes(attributes)
-	}
-	for i, a := range attributes {
-		if i > 0 && attributes[i-1].Name == a.Name {
-			return sqs.Invalid(sqs.ReasonAttributeRepeated, a.Name)
-		}
-		if err := sqs.ValidateMessageAttributes(attributes[i : i+1]); err != nil && !draft.ValidAttribute(sns.MessageAttribute(a)) {
-			return err
-		}
-	}
-	return nil
 }
 
 // exemptFromSizeLimit caps each entry's recorded size at the queue's MaximumMessageSize, so that the state machine

@@ -1,10 +1,8 @@
 package sqsapi
 
 import (
-	"strings"
-
 	"holdfast.internal/internal/httpapi/awsapi"
-	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/sqs/sqsdraft"
 	"holdfast.internal/sqs"
 )
 
@@ -24,7 +22,7 @@ func namedQueue(r *request) sqs.QueueKey {
 	if !ok {
 		return pathQueue(r)
 	}
-	key, ok := parseQueueURL(text)
+	key, ok := sqsdraft.ParseQueueURL(text)
 	if !ok {
 		return sqs.QueueKey{}
 	}
@@ -37,7 +35,7 @@ func namedQueue(r *request) sqs.QueueKey {
 // pathQueue returns the queue whose URL a Query request was sent to, or the zero key if there is none.
 func pathQueue(r *request) (key sqs.QueueKey) {
 	if r.IsQuery() {
-		key, _ = parseQueuePath(string(r.HTTP.URI().PathOriginal()))
+		key, _ = sqsdraft.ParseQueuePath(string(r.HTTP.URI().PathOriginal()))
 	}
 	return key
 }
@@ -52,34 +50,6 @@ func own(r *request, key sqs.QueueKey) sqs.QueueKey {
 		return sqs.QueueKey{}
 	}
 	return key
-}
-
-// parseQueueURL reads the account and queue name from the last two segments of a URL's path. As in AWS, the scheme and
-// host are ignored, and a bare queue name is accepted, in which case the account is empty.
-func parseQueueURL(text string) (sqs.QueueKey, bool) {
-	if scheme, rest, ok := strings.Cut(text, "://"); ok && !strings.Contains(scheme, "/") {
-		_, path, _ := strings.Cut(rest, "/")
-		return parseQueuePath(path)
-	}
-	if !strings.Contains(text, "/") {
-		return sqs.QueueKey{Name: text}, sqs.ValidQueueName(text)
-	}
-	return parseQueuePath(text)
-}
-
-// parseQueuePath reads the account and queue name from the last two segments of a URL path.
-func parseQueuePath(path string) (sqs.QueueKey, bool) {
-	path = strings.TrimSuffix(path, "/")
-	slash := strings.LastIndexByte(path, '/')
-	if slash < 0 {
-		return sqs.QueueKey{}, false
-	}
-	name, account := path[slash+1:], path[:slash]
-	account = account[strings.LastIndexByte(account, '/')+1:]
-	if !arns.IsAccountID(account) || !sqs.ValidQueueName(name) {
-		return sqs.QueueKey{}, false
-	}
-	return sqs.QueueKey{Account: account, Name: name}, true
 }
 
 // queueURL returns a queue's URL, using the address at which the requesting client reaches the API.

@@ -9,6 +9,7 @@ import (
 	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/internal/services/sqs/msgattr"
+	"holdfast.internal/internal/services/sqs/sqsdraft"
 	"holdfast.internal/sqs"
 )
 
@@ -154,19 +155,19 @@ func writeMessageAttributes(r *request, c *sqs.Content, filter []string) {
 		attributes, digest = matched, sqs.AttributesDigest(matched)
 	}
 	r.Out.Hex("MD5OfMessageAttributes", digest)
-	r.Out.OpenMap(messageAttributes)
+	r.Out.OpenMap(sqsdraft.Attributes)
 	for i := range attributes {
 		a := &attributes[i]
-		r.Out.OpenEntry(messageAttributes, a.Name)
+		r.Out.OpenEntry(sqsdraft.Attributes, a.Name)
 		if a.Binary {
 			r.Out.Blob("BinaryValue", a.Value)
 		} else {
 			r.Out.Bytes("StringValue", a.Value)
 		}
 		r.Out.Text("DataType", a.DataType)
-		r.Out.CloseEntry(messageAttributes)
+		r.Out.CloseEntry(sqsdraft.Attributes)
 	}
-	r.Out.CloseMap(messageAttributes)
+	r.Out.CloseMap(sqsdraft.Attributes)
 }
 
 // matchesAny reports whether an attribute name matches a ReceiveMessage filter. The text before ".*" is a plain prefix,

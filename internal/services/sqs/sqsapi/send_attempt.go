@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"strconv"
 
+	"holdfast.internal/internal/services/sqs/sqsdraft"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
@@ -17,7 +18,7 @@ var (
 
 // sendCommand returns the command that sends a batch. If the cluster and the client support it, that is a SendAttempt,
 // which stores the messages only once across SDK retries. FIFO queues have their own deduplication.
-func sendCommand(r *request, batch sqs.SendMessageBatch, messages ...message) raftfsm.Command {
+func sendCommand(r *request, batch sqs.SendMessageBatch, messages ...sqsdraft.Message) raftfsm.Command {
 	// SendRetryWindow is always 0 before the state version that introduces SendAttempt.
 	if r.Settings.Rules.SendRetryWindow == 0 || sqs.IsFIFO(batch.Queue.Name) {
 		return batch
@@ -45,19 +46,19 @@ func attemptNumber(header []byte) int {
 // callID hashes the SDK's invocation ID with the content and parameters of the messages. It omits the request's trace
 // header, which tracers and load balancers change on each attempt. Nodes compare these IDs, so changing the hash lets
 // retries be stored twice during a rolling upgrade.
-func callID(invocation []byte, messages []message) sqs.CallID {
+func callID(invocation []byte, messages []sqsdraft.Message) sqs.CallID {
 	const usualSize = 128 // typical number of bytes hashed per message
 	f := fields.Walk{Data: make([]byte, 0, usualSize*len(messages))}
 	f.Bytes(invocation)
 	for i := range messages {
 		m := &messages[i]
-		f.Text(m.content.SenderID)
-		f.Text(m.content.GroupID)
-		f.Bool(m.delayed)
-		f.Int(int(m.delay))
-		f.Fixed(m.content.BodyMD5[:])
-		f.Fixed(m.content.AttributesMD5[:])
-		f.Fixed(m.systemMD5[:])
+		f.Text(m.Content.SenderID)
+		f.Text(m.Content.GroupID)
+		f.Bool(m.Delayed)
+		f.Int(int(m.Delay))
+		f.Fixed(m.Content.BodyMD5[:])
+		f.Fixed(m.Content.AttributesMD5[:])
+		f.Fixed(m.SystemMD5[:])
 	}
 	sum := sha256.Sum256(f.Data)
 	return sqs.CallID(sum[:len(sqs.CallID{})])
