@@ -149,7 +149,7 @@ func TestPutEventsDeliversTheEventOfAWS(t *testing.T) {
 			got = append(got, *m.Body+" "+m.Attributes["AWSTraceHeader"]+".")
 		}
 		c.want(got, event(0, "2023-11-14T22:13:20Z", `"r"`, `{"z":12345678901234567890.0,"a":"é"}`)+" "+trace,
-			event(1, time.Now().UTC().Format(time.RFC3339), "", "{}")+" .", "12345678901234567890.0 "+trace, "null .")
+			event(1, time.Now().UTC().Format(time.RFC3339), "", "{}")+" .", "12345678901234567890.0 "+trace, "{} .")
 	})
 }
 
