@@ -41,6 +41,7 @@ func endpointHeader(r *Request) http.Header {
 	set("x-amz-sns-message-id", r.MessageID)
 	set("x-amz-sns-topic-arn", r.TopicARN)
 	set("x-amz-sns-subscription-arn", r.toldSubscription())
+	set(traceHeader, r.TraceID)
 	if r.Raw {
 		set("x-amz-sns-rawdelivery", "true")
 	}

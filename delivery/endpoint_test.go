@@ -53,6 +53,8 @@ func TestHeaders(t *testing.T) {
 		{func(r *Request) { r.Type = "UnsubscribeConfirmation" }, "x-amz-sns-subscription-arn", "arn:topic:1"},
 		{func(r *Request) { r.ContentType = "text/csv" }, "Content-Type", "text/csv"},
 		{func(r *Request) { r.ContentType = "text/csv\r\nCookie: a" }, "Content-Type", plainText},
+		{func(r *Request) { r.TraceID = "Root=1" }, "X-Amzn-Trace-Id", "Root=1"},
+		{func(r *Request) { r.TraceID = "Root=1\r\nCookie: a" }, "X-Amzn-Trace-Id", ""},
 		{func(r *Request) { r.Body = nil }, "Content-Length", "0"},
 	} {
 		r := notification(s.URL)

@@ -32,6 +32,12 @@ func TestFunctions(t *testing.T) {
 		equal(t, "event", got.body, `{"Records":[]}`)
 		equal(t, "type", got.Header.Get("X-Amz-Invocation-Type"), "Event")
 	}
+	for trace, want := range map[string]string{"Root=1": "Root=1", "Root=1\n": ""} {
+		r := invocation("f")
+		r.TraceID = trace
+		expect(t, c, r, delivered)
+		equal(t, "trace header", s.take(t, 1)[0].Header.Get("X-Amzn-Trace-Id"), want)
+	}
 	expect(t, c, invocation("busy"), Result{Retryable, Answered, 429, ""})
 	expect(t, c, invocation("g"), Result{Retryable, NotConfigured, 0, "function:g"})
 	expect(t, c, notification(s.URL), refused(refusedLoopback)) // rejected even though a connection to this server is already open

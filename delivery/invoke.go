@@ -16,7 +16,7 @@ func (s *sender) invoke(ctx context.Context, r *Request) Result {
 		}
 		return result
 	}
-	result, _ := s.functionPool.post(ctx, f.url, invocationHeader("Event"), r.Body, nil)
+	result, _ := s.functionPool.post(ctx, f.url, invocationHeader("Event", r.TraceID), r.Body, nil)
 	if f.isBusy(result) {
 		result.Class, result.Detail = Retryable, "the runtime interface emulator is busy with another call"
 	}
@@ -27,12 +27,16 @@ func unknownFunction(arn string) Result {
 	return Result{Class: Retryable, Cause: NotConfigured, Detail: excerpt("the setting lambda has no URL for " + arn)}
 }
 
-func invocationHeader(invocationType string) http.Header {
-	return http.Header{
+func invocationHeader(invocationType, traceID string) http.Header {
+	header := http.Header{
 		"Content-Type":          {"application/json"},
 		"User-Agent":            {userAgent},
 		"X-Amz-Invocation-Type": {invocationType},
 	}
+	if traceID != "" && isPrintableASCII(traceID) {
+		header.Set(traceHeader, traceID)
+	}
+	return header
 }
 
 // isBusy reports whether the emulator rejected a call because another one is running.

@@ -83,12 +83,9 @@ func (c *Client) Invoke(ctx context.Context, in Invocation) InvokeResult {
 }
 
 func (s *sender) invokeSync(ctx context.Context, f *function, in *Invocation, deadline time.Time) InvokeResult {
-	header := invocationHeader("RequestResponse")
+	header := invocationHeader("RequestResponse", in.TraceID)
 	header.Set("Accept-Encoding", "identity")
 	header["x-holdfast-deadline"] = []string{strconv.FormatInt(deadline.UnixMilli(), 10)}
-	if in.TraceID != "" && isPrintableASCII(in.TraceID) {
-		header.Set("X-Amzn-Trace-Id", in.TraceID)
-	}
 	// The pool may send the request twice. If the first attempt crashes the function and the second cannot connect, the
 	// event must not be reported as NotReached, so record whether any attempt connected.
 	var connected atomic.Bool

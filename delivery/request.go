@@ -12,6 +12,8 @@ const (
 	Mail                        // an email address
 )
 
+const traceHeader = "X-Amzn-Trace-Id"
+
 // Request is one message for one endpoint.
 type Request struct {
 	Channel  Channel
@@ -23,6 +25,7 @@ type Request struct {
 	MessageID       string
 	TopicARN        string
 	SubscriptionARN string // not sent to the endpoint in a SubscriptionConfirmation
+	TraceID         string // optional; sent to an HTTP endpoint or a function as X-Amzn-Trace-Id
 
 	Raw         bool   // HTTP only: Body is the message without the SNS envelope
 	ContentType string // HTTP only: defaults to text/plain in UTF-8

@@ -14,6 +14,9 @@ import (
 // warnEvery is the minimum time between two warnings about the same subscription.
 const warnEvery = time.Minute
 
+// traceVersion is the state version from which deliveries carry the trace header of their message.
+const traceVersion = 6
+
 // attempt is one try at a pending delivery.
 type attempt struct {
 	sns.Call
@@ -21,6 +24,7 @@ type attempt struct {
 	line        *line // the line whose concurrency limit this attempt counts against
 	releaseSlot func()
 	contentType string
+	traced      bool // the request carries the message's trace header
 	render      func() (raftfsm.Rendered, error)
 }
 
@@ -82,6 +86,9 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 	r := delivery.Request{
 		Endpoint: a.Endpoint, Body: message.Content, Type: a.Kind.String(), MessageID: m.ID.String(),
 		TopicARN: m.TopicARN, SubscriptionARN: string(sns.AppendSubscriptionARN(nil, m.TopicARN, a.Subscription.ID)),
+	}
+	if a.traced {
+		r.TraceID = m.TraceHeader
 	}
 	switch a.Protocol {
 	case sns.Lambda:

@@ -233,7 +233,7 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 		if number, at := d.next(v, l, o); at <= v.now && !l.held(v.now) {
 			l.noteWait(v.now, o)
 			a := &attempt{Call: o.Call(number), lane: l, line: from, releaseSlot: releaseSlot, contentType: l.policy.ContentType}
-			a.render = v.Render(&a.Call)
+			a.render, a.traced = v.Render(&a.Call), v.Settings().Version >= traceVersion
 			l.throttle.spend()
 			d.take(l, number)
 			l.running++
