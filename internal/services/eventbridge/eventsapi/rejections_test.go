@@ -121,7 +121,6 @@ func TestInvalidTargetFailsTheWholeRequest(t *testing.T) {
 			`"Id":"t","Arn":"$bus/b","InputPath":"$"`: invalid + "Modifying the input for target t is not supported...",
 			`"Id":"t","Arn":"$queue/q.fifo"`:          invalid + "A FIFO queue as a target requires SqsParameters.MessageGroupId.",
 			`"Id":"t","Arn":"$topic/t.fifo"`:          invalid + "A FIFO topic as a target" + notSupported + "...",
-			`"Id":"t","Arn":"$function/f"`:            invalid + "Function does not exist...",
 
 			`"Id":"t","Arn":"arn:aws:sqs:us-east-1:` + otherAccount + `:q"`:                    invalid + "A target in another account" + notSupported + "...",
 			`"Id":"t","Arn":"arn:aws:sqs:eu-west-1:` + ownAccount + `:q"`:                      invalid + "A target in another region" + notSupported + "...",

@@ -277,7 +277,6 @@ func TestInvalidSchedulesAreRejectedAndNotStored(t *testing.T) {
 		"requires content-based deduplication": func(in *request) {
 			in.Target.Arn, in.Target.SqsParameters = arn("sqs", "q.fifo"), &types.SqsParameters{MessageGroupId: new("m")}
 		},
-		"Function does not exist": func(in *request) { in.Target.Arn, in.Target.Input = arn("lambda", "function:f"), nil },
 		"valid only for a target that is an event bus": func(in *request) {
 			bus("s", "{}")(in)
 			target("sqs", "q")(in)

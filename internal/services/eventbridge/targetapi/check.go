@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	"holdfast.internal/delivery"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sns"
@@ -12,11 +11,9 @@ import (
 )
 
 // Check rejects a parsed target if the cluster's current configuration would make every delivery to it fail. As in AWS,
-// a queue, topic or bus need not exist yet.
+// a queue, topic, function or bus need not exist yet.
 func Check(r *awsapi.Request, t target.Spec) error {
 	switch d := target.ParseDestination(t.ARN); {
-	case d.Kind == target.Function:
-		return checkFunction(r, t.ARN, d.Name)
 	case t.Universal.HasDeduplicationID:
 	case d.Kind == target.Queue && sqs.IsFIFO(d.Name):
 		return checkDeduplication(r, queueKey(d))
@@ -28,17 +25,6 @@ func Check(r *awsapi.Request, t target.Spec) error {
 
 func queueKey(d target.Destination) sqs.QueueKey {
 	return sqs.QueueKey{Account: d.Account, Name: d.Name}
-}
-
-func checkFunction(r *awsapi.Request, arn, name string) error {
-	if err := r.State.Sync(r.Context()); err != nil { // the command's preconditions do not detect stale settings
-		return err
-	}
-	functions, err := delivery.Rules(r.State.Settings().Delivery).ParseFunctions()
-	if _, exists := functions.Limits(arn); err == nil && !exists {
-		return invalid("Function does not exist. Holdfast has no URL for %s; add NAME=URL to the lambda setting.", name)
-	}
-	return err
 }
 
 func checkDeduplication(r *awsapi.Request, queue sqs.QueueKey) error {
