@@ -26,6 +26,7 @@ func TestSeedVersionIsTheLowestThatStoresTheSettings(t *testing.T) {
 		"test-minute":        {func(s *raftfsm.Settings) { s.Minute = time.Second }, 5},
 		"lambda-timeout":     {func(s *raftfsm.Settings) { s.Delivery.FunctionTimeout = "600s" }, 5},
 		"lambda-concurrency": {func(s *raftfsm.Settings) { s.Delivery.FunctionConcurrency = "2" }, 5},
+		"relayed-sources":    {func(s *raftfsm.Settings) { s.RelayedSources = "aws.s3" }, 6},
 	} {
 		seed := raftfsm.DefaultSettings()
 		c.change(&seed)

@@ -29,6 +29,7 @@ const (
 	badInFlightLimit     SettingReason = "BadInFlightLimit"
 	badDuration          SettingReason = "BadDuration"
 	badMinute            SettingReason = "BadMinute"
+	badSources           SettingReason = "BadSources"
 	badChoice            SettingReason = "BadChoice"
 	badText              SettingReason = "BadText"
 	settingTooLong       SettingReason = "SettingTooLong"
@@ -62,6 +63,7 @@ var settingWords = map[SettingReason]string{
 	badInFlightLimit:     "expected a number from 1 to 1000000",
 	badDuration:          "expected a duration from %s to %s in whole milliseconds, such as 60s",
 	badMinute:            "expected 60s, or in test mode a number of seconds that divides 60",
+	badSources:           "expected sources that begin with aws., separated by commas and without wildcards, such as aws.s3,aws.ec2",
 	badChoice:            "expected %s or %s",
 	badText:              "expected at most %s ASCII characters without spaces; separate list items with commas",
 	settingTooLong:       "expected at most %s bytes",

@@ -271,6 +271,12 @@ var settingRows = []settingRow{
 		},
 	},
 	{
+		name:  "relayed-sources",
+		since: 6,
+		get:   func(s *Settings) string { return s.RelayedSources },
+		set:   setRelayedSources,
+	},
+	{
 		name: dedupWindowName,
 		get:  func(s *Settings) string { return formatDuration(s.Rules.DedupWindow) },
 		set:  setDedupWindow,

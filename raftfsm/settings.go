@@ -40,6 +40,9 @@ type Settings struct {
 
 	FilterLimit int // maximum number of filter policies per topic; 0 means no limit
 
+	// RelayedSources lists, separated by commas, the event sources of AWS services that PutEvents accepts.
+	RelayedSources string
+
 	HTTPPolicy sns.HTTPPolicy
 	Delivery   DeliverySettings
 
@@ -172,6 +175,9 @@ func settingsFields(f *fields.Walk, s Settings) Settings {
 	if f.Since(5) {
 		s.Partition = arns.Partition(f.Text(string(s.Partition)))
 		s.Minute = f.Duration(s.Minute)
+	}
+	if f.Since(6) {
+		s.RelayedSources = f.Text(s.RelayedSources)
 	}
 	s.Version = cmp.Or(f.U32(s.Version), f.Version) // a Form without a version gets the version it was encoded in
 	if s.Version != f.Version {

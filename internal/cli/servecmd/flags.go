@@ -74,6 +74,7 @@ type serveFlags struct {
 	InflightLimit  int           `group:"settings" default:"120000" placeholder:"N" help:"Maximum number of in-flight messages per queue (default: ${default})."`
 
 	SendRetryWindow time.Duration `group:"settings" default:"0s" placeholder:"DURATION" help:"Deduplicate SDK retries of a send within this window, such as 30s. 0s disables it, which matches AWS (default: ${default})."`
+	RelayedSources  string        `group:"settings" placeholder:"SOURCE,..." help:"Event sources of AWS services that PutEvents accepts, such as aws.s3, for relaying events from AWS (default: none)."`
 
 	deliveryFlags `group:"settings"`
 
@@ -179,6 +180,7 @@ func (f *serveFlags) seed() (raftfsm.Settings, error) {
 		{Name: "delete-wait", Value: f.DeleteWait.String()},
 		{Name: "inflight-limit", Value: strconv.Itoa(f.InflightLimit)},
 		{Name: "send-retry-window", Value: f.SendRetryWindow.String()},
+		{Name: "relayed-sources", Value: f.RelayedSources},
 	}
 	if f.TestDedupWindow != seed.Rules.DedupWindow {
 		settings = append(settings, raftfsm.NamedSetting{Name: "test-dedup-window", Value: f.TestDedupWindow.String()})

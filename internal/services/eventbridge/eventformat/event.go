@@ -29,18 +29,18 @@ func ValidDetail(text string) bool {
 // Append appends the event's JSON, with members in the same order as AWS. Whitespace between the tokens of Detail is
 // removed; its numbers, escapes and key order are preserved.
 func (e *Event) Append(dst []byte) []byte {
-	dst = appendString(append(dst, `{"version":"0","id":`...), e.ID)
-	dst = appendString(append(dst, `,"detail-type":`...), e.DetailType)
-	dst = appendString(append(dst, `,"source":`...), e.Source)
-	dst = appendString(append(dst, `,"account":`...), e.Account)
+	dst = AppendString(append(dst, `{"version":"0","id":`...), e.ID)
+	dst = AppendString(append(dst, `,"detail-type":`...), e.DetailType)
+	dst = AppendString(append(dst, `,"source":`...), e.Source)
+	dst = AppendString(append(dst, `,"account":`...), e.Account)
 	dst = time.UnixMilli(e.Time).UTC().AppendFormat(append(dst, `,"time":"`...), time.RFC3339)
-	dst = appendString(append(dst, `","region":`...), e.Region)
+	dst = AppendString(append(dst, `","region":`...), e.Region)
 	dst = append(dst, `,"resources":[`...)
 	for i, resource := range e.Resources {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = appendString(dst, resource)
+		dst = AppendString(dst, resource)
 	}
 	dst = jsonscan.AppendCompact(append(dst, `],"detail":`...), EscapeNoncharacters(e.Detail))
 	return append(dst, '}')
@@ -48,7 +48,7 @@ func (e *Event) Append(dst []byte) []byte {
 
 // RuleEvent returns the event that a scheduled rule emits. scheduled is the occurrence's time in Unix milliseconds.
 func RuleEvent(id, ruleARN string, scheduled int64) []byte {
-	return scheduledEvent(id, "aws.events", ruleARN, scheduled, `{}`)
+	return scheduledEvent(id, RuleSource, ruleARN, scheduled, `{}`)
 }
 
 // ScheduleEvent returns the event that a schedule without Input emits. As in AWS, its detail is a JSON string.
@@ -59,7 +59,7 @@ func ScheduleEvent(id, scheduleARN string, scheduled int64) []byte {
 func scheduledEvent(id, source, arn string, scheduled int64, detail string) []byte {
 	parts, _ := arns.Parse(arn)
 	e := Event{
-		ID: id, DetailType: "Scheduled Event", Source: source, Account: parts.Account, Region: parts.Region,
+		ID: id, DetailType: ScheduledEvent, Source: source, Account: parts.Account, Region: parts.Region,
 		Time: scheduled, Resources: []string{arn}, Detail: detail,
 	}
 	return e.Append(make([]byte, 0, 256+len(arn)))
@@ -71,8 +71,8 @@ func EscapeNoncharacters(text string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(text, "\ufffe", `\ufffe`), "\uffff", `\uffff`)
 }
 
-// appendString appends a JSON string. Bytes that are not UTF-8 become U+FFFD.
-func appendString(dst []byte, text string) []byte {
+// AppendString appends a JSON string. Bytes that are not UTF-8 become U+FFFD.
+func AppendString(dst []byte, text string) []byte {
 	const hex = "0123456789abcdef"
 	dst = append(dst, '"')
 	for _, c := range text {

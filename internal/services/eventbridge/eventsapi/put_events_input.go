@@ -3,7 +3,6 @@ package eventsapi
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"unicode/utf8"
 
 	"holdfast.internal/httpapi/wire"
@@ -86,6 +85,7 @@ func readEntries(r *awsapi.Request) ([]entry, error) {
 	}
 	entries := make([]entry, len(items))
 	now, requestTrace, total := int64(r.State.Now()), r.TraceHeader(), 0
+	relayed, synced := r.Settings.RelayedSources, false
 	for i, item := range items {
 		e := &entries[i]
 		*e = entry{bus: item.bus, id: r.Config.NewID(), traceHeader: cmp.Or(item.Text("TraceHeader", 1, maxTraceHeader), requestTrace)}
@@ -93,7 +93,13 @@ func readEntries(r *awsapi.Request) ([]entry, error) {
 		if total += size; total > maxEntriesSize {
 			return nil, validationError("Total size of the entries in the request is over the limit.")
 		}
-		if e.failure = checkEvent(&event, e.traceHeader); e.failure != nil {
+		if !synced && !eventformat.MayPut(event.Source, relayed) { // this node may not have applied a recent change of the setting
+			if err := r.State.Sync(r.Context()); err != nil {
+				return nil, err
+			}
+			relayed, synced = r.State.Settings().RelayedSources, true
+		}
+		if e.failure = checkEvent(&event, e.traceHeader, relayed); e.failure != nil {
 			continue
 		}
 		var id [36]byte
@@ -122,7 +128,7 @@ func (e *entryInput) event(now int64) (event eventformat.Event, size int) {
 	return event, size
 }
 
-func checkEvent(e *eventformat.Event, traceHeader string) *entryFailure {
+func checkEvent(e *eventformat.Event, traceHeader, relayedSources string) *entryFailure {
 	if failure := cmp.Or(
 		checkRequired("Source", e.Source, maxSource), checkRequired("DetailType", e.DetailType, maxDetailType),
 		checkRequired("Detail", e.Detail, maxEntriesSize),
@@ -130,8 +136,8 @@ func checkEvent(e *eventformat.Event, traceHeader string) *entryFailure {
 		return failure
 	}
 	switch {
-	case strings.HasPrefix(e.Source, "aws."): // prevents clients from forging a Scheduled Event
-		return &entryFailure{"NotAuthorizedForSourceException", "Not authorized for the source."}
+	case !eventformat.MayPut(e.Source, relayedSources): // prevents clients from forging the events of alarms and schedules
+		return &entryFailure{"NotAuthorizedForSourceException", "Not authorized for the source. To relay events from AWS, add it to the relayed-sources setting."}
 	case !eventformat.ValidDetail(e.Detail):
 		return &entryFailure{"MalformedDetail", "Detail is malformed."}
 	case !sqs.ValidText([]byte(traceHeader)):
