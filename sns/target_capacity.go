@@ -9,14 +9,29 @@ import (
 // An accepted event is never dropped for lack of capacity. New events are rejected while a
 // destination that they would reach is at its limit, and accepted ones wait beyond that (see mustWait).
 
-// checkEvents returns an error if a bus must reject events for lack of capacity. forwarded means that the events come
-// from another bus.
-func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded bool) *Error {
-	size := 0
+// admitEvents returns an error if a bus must reject the events of c.
+func (s *State) admitEvents(at *Moment, t *topic, c *PublishEvents) *Error {
+	if c.Admission == target.FromClient {
+		return s.checkEvents(at, t, c.Events, false)
+	}
+	backlogged := s.isBacklogged(at, t, len(c.Events), sizeOfEvents(c.Events))
+	if backlogged && s.isCongested(t) || c.Admission == target.Deferred && (backlogged || s.hasTooManyJobs(at, t)) {
+		return throttled()
+	}
+	return nil
+}
+
+func sizeOfEvents(events []EventEntry) (size int) {
 	for i := range events {
 		size += len(events[i].JSON)
 	}
-	if s.isBacklogged(at, t, len(events), size) || s.hasTooManyJobs(at, t) {
+	return size
+}
+
+// checkEvents returns an error if a bus must reject events for lack of capacity. forwarded means that the events come
+// from another bus.
+func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded bool) *Error {
+	if s.isBacklogged(at, t, len(events), sizeOfEvents(events)) || s.hasTooManyJobs(at, t) {
 		return throttled()
 	}
 	if err := checkAccount(at, t); err != nil || len(t.fullQueues) == 0 {

@@ -7,6 +7,8 @@ import "holdfast.internal/internal/pure/target"
 type PublishEvents struct {
 	Topic  TopicKey
 	Events []EventEntry
+	// Admission is not encoded, so only a service can set it, while applying its own log entry.
+	Admission target.Admission
 }
 
 // EventEntry is one event of PublishEvents.
@@ -25,10 +27,13 @@ func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 		s.addEvent(Event{Kind: BusMissing, Topic: c.Topic, Jobs: len(c.Events)})
 		return Done{}, nil
 	}
-	if err := s.checkEvents(&at, t, c.Events, false); err != nil {
+	if err := s.admitEvents(&at, t, &c); err != nil {
 		return nil, err
 	}
 	left, kept := s.publishSteps(t)
+	if c.Admission == target.Deferred {
+		left, kept = 0, s.left
+	}
 	for _, e := range c.Events {
 		s.accept(&at, t, recordOf(&at, &Message{ID: e.ID, TopicARN: t.key.Name, Text: e.JSON, TraceHeader: e.TraceHeader}, 0), &left)
 	}

@@ -3,11 +3,12 @@
 //
 // The leader evaluates alarms outside apply, and proposes a Transition with the text of its reason
 // and notification. Apply changes the state and publishes the notification in the same log entry, so
-// a failover neither repeats nor loses one. Package cloudwatchapi validates a configuration before
-// proposing it.
+// a failover neither repeats nor loses one. The same holds for the events that alarms put on the default bus.
+// Package cloudwatchapi validates a configuration before proposing it.
 package cloudwatch
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
@@ -123,10 +124,14 @@ func (c *Config) Queries() []metricdata.Query {
 }
 
 // Size returns the number of bytes of the encoded configuration.
-func (c *Config) Size() int {
+func (c *Config) Size() int { return len(c.encode()) }
+
+func (c *Config) equal(other *Config) bool { return bytes.Equal(c.encode(), other.encode()) }
+
+func (c *Config) encode() []byte {
 	var f fields.Walk
 	configFields(&f, *c)
-	return len(f.Data)
+	return f.Data
 }
 
 // Status is a state and the reason for it.

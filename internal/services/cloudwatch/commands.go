@@ -5,6 +5,7 @@ import (
 
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/share"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
 )
@@ -55,11 +56,11 @@ func (e *Error) Error() string { return "cloudwatch: " + e.Code }
 func (e *Error) ErrorCode() string { return e.Code }
 
 func (s *State) put(e fsm.Entry, c PutAlarm) error {
-	honorsDeny := !semantics.PredatesDeny(e.Version())
+	honorsDeny, events := !semantics.PredatesDeny(e.Version()), s.emitter(e, target.Deferred)
 	if old := s.find(c.Key); old != nil {
 		a := *old
 		a.HonorsDeny = honorsDeny
-		s.configure(e, a, c.Config, Updated)
+		events.configured(old, s.configure(e, a, c.Config, Updated))
 		return nil
 	}
 	a := Alarm{Key: c.Key, Tags: fsm.MergeTags(nil, c.Tags, nil), Status: Status{Value: StateInsufficientData, Reason: c.Reason}, StateUpdated: e.Now()}
@@ -70,34 +71,39 @@ func (s *State) put(e fsm.Entry, c PutAlarm) error {
 	case share.Limit(MaxAlarms).Free(e.Version(), s.alarmUsage(), c.Account) == 0:
 		return &Error{Code: TooManyAlarms}
 	}
-	s.configure(e, a, c.Config, Created)
+	events.configured(nil, s.configure(e, a, c.Config, Created))
 	return nil
 }
 
-func (s *State) configure(e fsm.Entry, a Alarm, config Config, event Event) {
+func (s *State) configure(e fsm.Entry, a Alarm, config Config, event Event) *Alarm {
 	a.Config, a.ConfigUpdated, a.Revision = config, e.Now(), s.nextRevision()
 	s.store(&a)
 	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: event})
+	return &a
 }
 
 func (s *State) delete(e fsm.Entry, c DeleteAlarms) {
+	events := s.emitter(e, target.Deferred)
 	for _, name := range c.Names {
 		key := Key{c.Account, name}
 		if i, found := s.search(key); found {
 			e.Invalidate(key.ResourceID())
-			s.countAlarm(s.alarms[i], -1)
+			a := s.alarms[i]
+			s.countAlarm(a, -1)
 			s.alarms = slices.Delete(s.alarms, i, i+1)
 			s.history.add(e.Version(), HistoryItem{Key: key, Time: e.Now(), Event: Deleted})
+			events.configurationChanged("delete", nil, a)
 		}
 	}
 }
 
 func (s *State) setActionsEnabled(e fsm.Entry, c SetActionsEnabled) {
+	events := s.emitter(e, target.Deferred)
 	for _, name := range c.Names {
 		if a := s.find(Key{c.Account, name}); a != nil && a.ActionsEnabled != c.Enabled {
 			config := a.Config
 			config.ActionsEnabled = c.Enabled
-			s.configure(e, *a, config, Updated)
+			events.configured(a, s.configure(e, *a, config, Updated))
 		}
 	}
 }

@@ -26,6 +26,7 @@ const (
 	StateChanged    Event = "StateChanged"
 	ActionSucceeded Event = "ActionSucceeded"
 	ActionFailed    Event = "ActionFailed"
+	EventDropped    Event = "EventDropped" // the default bus rejected the event about a change
 )
 
 // HistoryType is what AWS calls the HistoryItemType.
@@ -43,7 +44,7 @@ func (e Event) Type() HistoryType {
 	switch e {
 	case StateChanged:
 		return StateUpdate
-	case ActionSucceeded, ActionFailed:
+	case ActionSucceeded, ActionFailed, EventDropped:
 		return Action
 	}
 	return ConfigurationUpdate
@@ -57,7 +58,7 @@ type HistoryItem struct {
 	Event    Event
 	Old, New Status // set for type StateUpdate
 	Action   string // the action's ARN, for type Action
-	Failure  string // the SNS error code of ActionFailed
+	Failure  string // the SNS error code of ActionFailed and EventDropped
 }
 
 func (i *HistoryItem) size() int { return len(i.Name) + i.Old.size() + i.New.size() + len(i.Action) }

@@ -12,8 +12,8 @@ import (
 
 // State holds the replicated alarms, alarm history and custom series. It implements fsm.State and fsm.AccountCleaner.
 //
-// It does not need fsm.Pauser: alarms reach the outside world only through subscriptions, which a restore pauses. It
-// does not need fsm.Enforcer: alarms publish only to topics in their own account.
+// It does not need fsm.Pauser: alarms reach the outside world only through subscriptions and targets, which a
+// restore pauses. It does not need fsm.Enforcer: alarms publish only within their own account.
 type State struct {
 	alarms   []*Alarm // sorted by key
 	revision uint64   // latest revision assigned to any alarm

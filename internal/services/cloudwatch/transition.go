@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
@@ -75,7 +76,7 @@ func (s *State) recordTransitions(e fsm.Entry, c RecordTransitions) (r Recorded)
 			break
 		}
 		if a := s.find(t.Key); a != nil && a.Revision == t.Revision && a.WindowEnd < t.WindowEnd && a.Status.Value != t.Status.Value {
-			s.transition(e, *a, t, true)
+			s.transition(e, a, t, target.Urgent)
 			r.Applied++
 		}
 	}
@@ -90,19 +91,25 @@ func (s *State) setState(e fsm.Entry, t Transition) error {
 		return &Error{Code: Stale}
 	case a.Status.Value != t.Status.Value:
 		t.WindowEnd = a.WindowEnd
-		s.transition(e, *a, t, false)
+		s.transition(e, a, t, target.Deferred)
 	}
 	return nil
 }
 
-// transition changes an alarm's state and runs the new state's actions. A failed action does not undo the change.
-func (s *State) transition(e fsm.Entry, a Alarm, t Transition, urgent bool) {
+// transition changes an alarm's state, runs the new state's actions and emits the event. A failed action does not
+// undo the change.
+func (s *State) transition(e fsm.Entry, old *Alarm, t Transition, admission target.Admission) {
+	a := *old
 	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: StateChanged, Old: a.Status, New: t.Status})
 	a.Status, a.StateUpdated, a.WindowEnd, a.Revision = t.Status, e.Now(), t.WindowEnd, s.nextRevision()
 	s.store(&a)
-	if !a.ActionsEnabled {
-		return
+	if a.ActionsEnabled {
+		s.runActions(e, &a, t.Notification, admission == target.Urgent)
 	}
+	s.emitter(e, admission).stateChanged(old, &a)
+}
+
+func (s *State) runActions(e fsm.Entry, a *Alarm, n Notification, urgent bool) {
 	var notified []sns.TopicKey
 	for _, action := range a.Actions(a.Status.Value) {
 		arn, _ := arns.Parse(action)
@@ -112,7 +119,7 @@ func (s *State) transition(e fsm.Entry, a Alarm, t Transition, urgent bool) {
 		}
 		notified = append(notified, topic)
 		item := HistoryItem{Key: a.Key, Time: e.Now(), Event: ActionSucceeded, Action: action}
-		if err, failed := errors.AsType[*sns.Error](publish(e, &a, topic, t.Notification, urgent)); failed {
+		if err, failed := errors.AsType[*sns.Error](publish(e, a, topic, n, urgent)); failed {
 			item.Event, item.Failure = ActionFailed, string(err.Code)
 		}
 		s.history.add(e.Version(), item)

@@ -113,6 +113,9 @@ func describeItem(item cloudwatch.HistoryItem) (summary string, data historyData
 	case cloudwatch.ActionFailed:
 		action.ActionState, action.Error = "Failed", "SNS rejected the notification: "+item.Failure
 		return "Failed to execute action " + item.Action, action
+	case cloudwatch.EventDropped:
+		action.ActionState, action.Error = "Failed", "EventBridge rejected the event: "+item.Failure
+		return "Failed to send an event to the default event bus", action
 	}
 	return "Alarm updated from " + string(item.Old.Value) + " to " + string(item.New.Value),
 		historyData{Version: version, OldState: historyStateOf(item.Old), NewState: historyStateOf(item.New)}
