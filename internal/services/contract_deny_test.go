@@ -257,15 +257,16 @@ const settleTime = 3 * time.Second
 // denyNode is a node that enforces access policies, plus the principal that calls it. Its functions always succeed.
 type denyNode struct {
 	*admintest.Node
-	as       httpapi.Principal
-	calls    *atomic.Int64 // invocations of all Lambda functions
-	machine  *raftfsm.Machine
-	response string // latest response, which may report a denial in addition to the findings
+	as        httpapi.Principal
+	calls     *atomic.Int64           // invocations of all Lambda functions
+	lastTrace *atomic.Pointer[string] // trace header of the latest asynchronous invocation
+	machine   *raftfsm.Machine
+	response  string // latest response, which may report a denial in addition to the findings
 }
 
 func runDenyNode(t *testing.T, name string, version uint32, test func(*denyNode)) {
 	t.Run(name, func(t *testing.T) {
-		n, all := &denyNode{as: httpapi.Principal{Account: account}, calls: new(atomic.Int64)}, services.All()
+		n, all := &denyNode{as: httpapi.Principal{Account: account}, calls: new(atomic.Int64), lastTrace: new(atomic.Pointer[string])}, services.All()
 		for _, s := range all {
 			for i, create := range s.Workers {
 				s.Workers[i] = func(node worker.Node) worker.Worker { return create(n.withFakeFunctions(node)) }
@@ -289,7 +290,8 @@ func runDenyNode(t *testing.T, name string, version uint32, test func(*denyNode)
 
 func (n *denyNode) withFakeFunctions(node worker.Node) worker.Node {
 	n.machine = node.Machine
-	node.CallEndpoint = func(context.Context, delivery.Request) delivery.Result {
+	node.CallEndpoint = func(_ context.Context, r delivery.Request) delivery.Result {
+		n.lastTrace.Store(&r.TraceID)
 		n.calls.Add(1)
 		return delivery.Result{Class: delivery.Delivered, Status: http.StatusOK}
 	}
