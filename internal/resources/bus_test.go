@@ -236,7 +236,7 @@ buses: {default: {rules: {r: {ScheduleExpression: rate(1 hour), targets: {a: &q 
 
 func TestRuleWithARejectedTargetIsAppliedAgain(t *testing.T) {
 	withBroker(t, func(t *testing.T, b *testbroker.Broker) {
-		file, problems := parseText(t, ruleFile+anyOrder+`targets: {a: {function: unknown}}
+		file, problems := parseText(t, ruleFile+anyOrder+`targets: {a: {Arn: "arn:aws:sqs:us-east-1:222222222222:q"}}
       valid: {EventPattern: {source: [a]}, targets: {a: {queue: q}}}
       elsewhere: {EventPattern: {source: [a]}, targets: {a: {Arn: "arn:aws:sqs:eu-west-1:222222222222:q"}}}`)
 		if problems != nil {
@@ -244,7 +244,7 @@ func TestRuleWithARejectedTargetIsAppliedAgain(t *testing.T) {
 		}
 		for range 2 { // the second run retries only the two rejected rules
 			report, err := Apply(t.Context(), b.Clients, file, Options{})
-			if file = report.Remaining; err != nil || file.Len() != 2 || len(report.Rejected) != 2 || !strings.Contains(report.Rejected[0].Message, "unknown") {
+			if file = report.Remaining; err != nil || file.Len() != 2 || len(report.Rejected) != 2 || !strings.Contains(report.Rejected[0].Message, "another account") {
 				t.Fatalf("got %+v, %v; want two rejections", report, err)
 			}
 		}
