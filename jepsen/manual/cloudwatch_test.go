@@ -40,14 +40,15 @@ func TestCloudWatchPage(t *testing.T) {
 
 	testenv.Contains(t, p.Run("holdfast apply"), "create alarm warning-findings")
 	awaitOutput(p, "curl -sS http://127.0.0.1:4567/topics/000000000000/pager", `"confirmed":1`)
-	testenv.Contains(t, p.Shell("holdfast apply paging.yaml"), "4 unchanged")
+	testenv.Contains(t, p.Shell("holdfast apply paging.yaml"), "6 unchanged")
+	p.Shell("holdfast doctor") // exits with 1 if the example raises any finding, even advice
 	p.Run("set-alarm-state")
 	p.Await("the test page", func() bool { _, ok := reasons.Load("Test page"); return ok })
 
 	// Create a poison message in a queue that did not exist when the alarms were created.
-	p.Shell("holdfast queue create orders; holdfast queue send orders o-1; for _ in 1 2 3; do holdfast queue receive orders --visibility-timeout 0; done")
+	p.Shell("holdfast queue create jobs; holdfast queue send jobs j-1; for _ in 1 2 3; do holdfast queue receive jobs --visibility-timeout 0; done")
 	awaitWarningPage("ALARM")
-	call(p, "PurgeQueue&QueueUrl=orders")
+	call(p, "PurgeQueue&QueueUrl=jobs")
 	awaitWarningPage("OK")
 
 	testenv.Contains(t, p.Run("list-metrics"), "NumberOfMessagesPublished")

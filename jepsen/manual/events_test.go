@@ -27,7 +27,7 @@ func TestEventsPage(t *testing.T) {
 
 	failed := p.Run("DeadLetterConfig")
 	testenv.Contains(t, failed, "NO_RESOURCE", "problem: ")
-	testenv.Contains(t, p.Run("topic redrive"), largeOrder)
+	testenv.Contains(t, p.Run("bus redrive"), largeOrder)
 
 	event := submatch(t, `"EventId": "(.+)"`, failed)
 	testenv.Contains(t, p.Shell("holdfast queue trace "+event), "reviews", "shop-dlq")
