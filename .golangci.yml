@@ -113,7 +113,7 @@ linters:
             - {pkg: github.com/hashicorp/raft, desc: services reach raft through cluster}
         libraries: # users link whatever these import
           list-mode: strict
-          files: ["**/work/*.go", "**/holdfasttest/*.go", "**/sigv4/*.go", "**/internal/lib/**.go", "!$test"]
+          files: ["**/work/*.go", "**/holdfasttest/*.go", "**/sigv4/*.go", "**/internal/lib/**.go", "!**/yamlfile/*.go", "!$test"]
           allow: [$gostd, github.com/aws, holdfast.internal]
         jepsen:
           files: ["**/jepsen/**.go"]

@@ -18,6 +18,10 @@ func (s *State) admitEvents(at *Moment, t *topic, c *PublishEvents) *Error {
 	if backlogged && s.isCongested(t) || c.Admission == target.Deferred && (backlogged || s.hasTooManyJobs(at, t)) {
 		return throttled()
 	}
+	// Events that would wait get only half of the backlog, so that they cannot block the events of clients.
+	if len(t.fanOuts) >= maxUnfinished/2 {
+		return s.checkTargets(at, t, c.Events, false)
+	}
 	return nil
 }
 
@@ -34,6 +38,11 @@ func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded
 	if s.isBacklogged(at, t, len(events), sizeOfEvents(events)) || s.hasTooManyJobs(at, t) {
 		return throttled()
 	}
+	return s.checkTargets(at, t, events, forwarded)
+}
+
+// checkTargets returns an error if the bus's account is at its quota, or if an event would reach a full destination.
+func (s *State) checkTargets(at *Moment, t *topic, events []EventEntry, forwarded bool) *Error {
 	if err := checkAccount(at, t); err != nil || len(t.fullQueues) == 0 {
 		return err
 	}

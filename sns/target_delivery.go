@@ -159,7 +159,8 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 	m.ID, m.DeduplicationID = deriveMessageID(at, sub.id, dest.counters.Published), ""
 	signatureVersion, sequence := dest.settings.version, uint64(0)
 	if IsFIFO(dest.key.Name) {
-		if signatureVersion, sequence = 0, s.sequenceFor(at, dest, b, &m); sequence == 0 {
+		signatureVersion = 0 // FIFO topics do not sign messages
+		if sequence = s.sequenceFor(at, dest, b, &m); sequence == 0 {
 			return Deduplicated
 		}
 	}

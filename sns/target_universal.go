@@ -55,8 +55,8 @@ func (b *targetBody) fifoID() (id string, sum [sha256.Size]byte) {
 	return cmp.Or(b.deduplicationID, hex.EncodeToString(sum[:])), sum
 }
 
-// sequenceFor sets the deduplication ID of m, which is b's message, and gives it the next sequence number of a FIFO
-// topic. It returns 0 for a duplicate.
+// sequenceFor returns the next sequence number of a FIFO topic for m, or 0 if m is a duplicate. It also sets
+// m.DeduplicationID. A redriven message gets a new one, so that it is never dropped as a duplicate.
 func (s *State) sequenceFor(at *Moment, dest *topic, b *targetBody, m *Message) uint64 {
 	e := PublishEntry{MessageID: m.ID, GroupID: b.groupID, DeduplicationID: b.deduplicationID}
 	m.DeduplicationID, e.SHA256 = b.fifoID()

@@ -115,7 +115,7 @@ func (d decoder) decodeFields(entries []yamlfile.Entry, into reflect.Value) erro
 		i := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, e.Key) })
 		switch {
 		case i < 0:
-			return fmt.Errorf("line %d: unknown field %+.40q; valid fields are %s", e.Line, e.Key, strings.Join(names, ", "))
+			return fmt.Errorf("line %d: unknown field %+.40q; valid fields are %s", e.Line, firstWord(e.Key), strings.Join(names, ", "))
 		case seen[i]:
 			return fmt.Errorf("line %d: duplicate field %q", e.Line, names[i])
 		}
@@ -125,6 +125,14 @@ func (d decoder) decodeFields(entries []yamlfile.Entry, into reflect.Value) erro
 		}
 	}
 	return nil
+}
+
+// firstWord shortens a mistyped key, whose rest may be a secret.
+func firstWord(key string) string {
+	if i := strings.IndexAny(key, " :="); i >= 0 {
+		return key[:i+1] + "..."
+	}
+	return key
 }
 
 // decodeScalar does not quote the value in an error, because it may be a misplaced secret.

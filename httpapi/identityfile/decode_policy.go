@@ -3,6 +3,7 @@ package identityfile
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 
 	"go.yaml.in/yaml/v3"
 
@@ -27,8 +28,8 @@ func writeJSON(out *bytes.Buffer, node *yaml.Node) error {
 	switch {
 	case yamlfile.HasCustomTag(node):
 		return tagError(node)
-	case yamlfile.IsNull(node):
-		out.WriteString("null")
+	case yamlfile.IsNull(node): // an empty Condition would make its statement unconditional
+		return fmt.Errorf("line %d: a value is missing in the policy; check the indentation of the next line", node.Line)
 	case node.Kind == yaml.ScalarNode:
 		writeString(out, node.Value)
 	case node.Kind == yaml.SequenceNode:

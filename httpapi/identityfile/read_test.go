@@ -66,26 +66,48 @@ func TestReadKeepsWhatJSONAllows(t *testing.T) {
 
 func TestReadNamesTheLineAndCause(t *testing.T) {
 	for line, want := range map[string]string{
-		"name: “shop”":                          "curly quotes",
-		"user: []":                              `unknown field "user"; valid fields are id, name,`,
-		"ID: 222222222222":                      `duplicate field "id"`,
-		"users: app":                            "users: expected a list",
-		"users: [app]":                          "an item of users: expected a mapping",
-		"name: !Ref Shop":                       "YAML tags are not supported",
-		"name: [a]":                             "name: expected a single value",
-		"quotas: {max_rate: 1,000}":             "ends a value",
-		"quotas: {max_rate: many}":              "max_rate: expected an integer",
-		"policies: {p: {}}":                     `policy "p": malformed`,
-		"policies: {p: {Resource: *}}":          "starts with * needs quotes",
-		"users: [{name: a}, {name: A}]":         "defined more than once",
-		"users: [{keys: [{active: hunter2}]}]":  "active: expected true or false",
-		"users: [{keys: [{secret:hunter2}]}]":   "put a space after its colon",
-		"users: [{keys: [{secret_file: no}]}]":  "key 1: open ",
-		"users: [{name: a, keys: [{id: a/b}]}]": "an access key ID must",
+		"name: “shop”":                               "curly quotes",
+		"user: []":                                   `unknown field "user"; valid fields are id, name,`,
+		"ID: 222222222222":                           `duplicate field "id"`,
+		"users: [{keys: [{secret: *hunter2}]}]":      "put quotes around a value that starts with *",
+		"users: [{keys: [{secret hunter2: x}]}]":     `unknown field "secret ..."`,
+		"name: shop\n    active false":               "continues on the next line",
+		"policies: {p: {Condition: }}":               "a value is missing",
+		"policies: {p: {Condition: {IpAddress: ~}}}": "a value is missing",
+		"users: app":                                 "users: expected a list",
+		"users: [app]":                               "an item of users: expected a mapping",
+		"name: !Ref Shop":                            "YAML tags are not supported",
+		"name: [a]":                                  "name: expected a single value",
+		"quotas: {max_rate: 1,000}":                  "ends a value",
+		"quotas: {max_rate: many}":                   "max_rate: expected an integer",
+		"policies: {p: {}}":                          `policy "p": malformed`,
+		"policies: {p: {Resource: *}}":               "starts with * needs quotes",
+		"users: [{name: a}, {name: A}]":              "defined more than once",
+		"users: [{keys: [{active: hunter2}]}]":       "active: expected true or false",
+		"users: [{keys: [{secret:hunter2}]}]":        "put a space after its colon",
+		"users: [{keys: [{secret_file: no}]}]":       "key 1: open ",
+		"users: [{name: a, keys: [{id: a/b}]}]":      "an access key ID must",
 	} {
 		_, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  "+line+"\n"), t.TempDir())
 		if got := fmt.Sprint(err); !strings.HasPrefix(got, "line 3: ") || !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
 			t.Errorf("%s: got %s, want line 3 and %q", line, got, want)
 		}
+	}
+}
+
+func TestReadRejectsAListItemWithoutItsDash(t *testing.T) {
+	_, err := identityfile.Read([]byte(`accounts:
+- id: 111111111111
+  policies:
+    p:
+      Statement:
+      - Effect: Deny
+        Action: sqs:*
+        Resource:
+        - arn:aws:sqs:*:*:a
+          arn:aws:sqs:*:*:b
+`), "")
+	if got := fmt.Sprint(err); !strings.HasPrefix(got, "line 9: the value continues on the next line") {
+		t.Errorf("got %s, want line 9 and the cause", got)
 	}
 }

@@ -2,8 +2,11 @@ package cli
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/testutil/testenv"
 )
 
 func TestSpellingsInFlagsEnvironmentAndFile(t *testing.T) {
@@ -42,6 +45,14 @@ func TestSpellingsInFlagsEnvironmentAndFile(t *testing.T) {
 			t.Setenv("HOLDFAST_"+strings.ToUpper(strings.ReplaceAll(test.name, "-", "_")), test.typed)
 			expectFlag(t, test.name, test.want)
 		})
+	}
+}
+
+func TestArgumentsOfAWorkersProgramAreNotTrimmed(t *testing.T) {
+	parsed, _, err := parse([]string{"work", "q", "--", "tr", "-d", " ", " a,b "}, io.Discard, io.Discard)
+	testenv.Must(t, err)
+	if got, want := fmt.Sprintf("%q", parsed.Selected().Positional[1].Target.Interface()), `["tr" "-d" " " " a,b "]`; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

@@ -85,12 +85,14 @@ func (p *parser) parseRuleTarget(declaration entry, r *rule) {
 		e.relocate()
 		return targetsRequest{r.bus, r.name, []targetEntry{e}}
 	}
-	if transformer := t.settings.InputTransformer; transformer != nil && isPlainText(transformer.InputTemplate) {
-		if encoded, _ := json.Marshal(request()); eventsapi.CheckTargets(encoded) != nil { // a lone <name> is valid as it is
-			transformer.InputTemplate = quoteLines(transformer.InputTemplate)
-		}
+	isRejected := func() bool { // some text is valid as it is, such as a lone <name> or a sequence of numbers
+		encoded, _ := json.Marshal(request())
+		return eventsapi.CheckTargets(encoded) != nil
 	}
-	if input := t.settings.Input; isPlainText(input) && !json.Valid([]byte(input)) {
+	if transformer := t.settings.InputTransformer; transformer != nil && isPlainText(transformer.InputTemplate) && isRejected() {
+		transformer.InputTemplate = quoteLines(transformer.InputTemplate)
+	}
+	if input := t.settings.Input; isPlainText(input) && !json.Valid([]byte(input)) && isRejected() {
 		i := slices.IndexFunc(members, func(e entry) bool { return e.key == "Input" })
 		p.failf(members[i].line, `%s: Input must be JSON; write a mapping, or give a text both kinds of quotes, as in '"text"'`, place.label)
 	}

@@ -25,6 +25,9 @@ func TestPlainTextTemplateGetsItsQuotes(t *testing.T) {
 			t.Errorf("%s: got %+v, want %s", typed, got, want)
 		}
 	}
+	if file, problems := parseText(t, ruleFile+oneTarget+"{queue: q, Input: 1 2}"); file == nil {
+		t.Errorf("a sequence of values, which the API accepts: %v", problems)
+	}
 	expectProblems(t, ruleFile+oneTarget, [][2]string{
 		{`{queue: q, Input: "hello"}`, "line 10: rule shop/r: target a: Input must be JSON; write a mapping, or give a text both kinds of quotes"},
 		{`{queue: q, InputTransformer: {InputTemplate: '{"a": 1'}}`, "line 10: rule shop/r: target a: Invalid InputTemplate"},

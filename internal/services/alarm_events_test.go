@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
+	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/raftfsm"
@@ -135,20 +136,26 @@ func TestAlarmEventsWaitForAFullTargetAndReportWhatTheBusRejects(t *testing.T) {
 			n.cloudWatch("PutMetricAlarm", `{"AlarmName":`+names[i]+`,"Namespace":"N","MetricName":"M","Statistic":"Sum","Period":60,`+
 				`"EvaluationPeriods":1,"Threshold":1,"ComparisonOperator":"GreaterThanThreshold"}`)
 		}
-		for i := range 40 {
+		for i := range 30 {
 			time.Sleep(time.Second)
 			n.expectReported("!alarm-event-dropped")
 			n.cloudWatch([]string{"Disable", "Enable"}[i%2]+"AlarmActions", `{"AlarmNames":[`+strings.Join(names, ",")+`]}`)
 		}
-		n.Expect("GET /buses", `"unfinished":1000,"put":2001,`)
+		n.Expect("GET /buses", `"unfinished":500,"put":1501,`)
+		out, err := n.Events.PutEvents(n.T.Context(), &eventbridge.PutEventsInput{
+			Entries: []eventtypes.PutEventsRequestEntry{{Source: new("shop"), DetailType: new("order"), Detail: new("{}")}},
+		})
+		if err != nil || out.FailedEntryCount > 0 {
+			n.T.Errorf("an event for no full target: got %+v and %v", out, err)
+		}
 		n.expectReported("alarm-event-dropped")
 		if history := n.cloudWatch("DescribeAlarmHistory", `{"AlarmName":"a49"}`); !strings.Contains(history, "Failed to send an event to the default event bus") {
 			n.T.Errorf("got the history %s, want the dropped event", history)
 		}
 		n.Expect(`PATCH /accounts/`+account+` {"max_queue_messages":0}`, "^200 ")
 		time.Sleep(settleTime)
-		if got := n.messages(spareQueue); got != 2001 {
-			n.T.Errorf("got %d events, want all 2001 that the bus accepted", got)
+		if got := n.messages(spareQueue); got != 1501 {
+			n.T.Errorf("got %d events, want all 1501 that the bus accepted", got)
 		}
 	})
 }

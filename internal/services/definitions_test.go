@@ -10,6 +10,7 @@ import (
 	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	"github.com/aws/aws-sdk-go-v2/service/scheduler"
 	schedulertypes "github.com/aws/aws-sdk-go-v2/service/scheduler/types"
+	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/internal/httpapi/awsclient"
@@ -126,6 +127,27 @@ func TestUniversalTargetHonorsDenyAndRedriveRestoresItsAttributes(t *testing.T) 
 		n.setPolicy(guardedQueue, "")
 		n.redrive(n.targetARN())
 		if got := n.receiveAll("guarded"); got != "m red" {
+			n.T.Errorf("got %q after the redrive", got)
+		}
+	})
+}
+
+func TestRedriveToAFIFOTopicIsNotDeduplicated(t *testing.T) {
+	const topic, queue = "arn:aws:sns:us-east-1:" + account + ":t.fifo", "arn:aws:sqs:us-east-1:" + account + ":q.fifo"
+	runDenyNode(t, "topic", raftfsm.StateVersion, func(n *denyNode) {
+		ctx := n.T.Context()
+		n.Must(nil, n.createSchedule("source", "rate(1 day)", "arn:aws:scheduler:::aws-sdk:sns:publish", `{"TopicArn":"`+topic+`","Message":"m",`+
+			`"MessageGroupId":"g","MessageDeduplicationId":"d","MessageAttributes":{"color":{"DataType":"String","StringValue":"red"}}}`))
+		time.Sleep(settleTime) // the topic is missing, so the message is dead-lettered
+		n.Must(n.SNS.CreateTopic(ctx, &awssns.CreateTopicInput{Name: resourceName(topic), Attributes: map[string]string{"FifoTopic": "true"}}))
+		n.Must(n.SQS.CreateQueue(ctx, &awssqs.CreateQueueInput{QueueName: resourceName(queue), Attributes: map[string]string{"FifoQueue": "true"}}))
+		n.setPolicy(queue, "")
+		n.Must(n.SNS.Subscribe(ctx, &awssns.SubscribeInput{
+			TopicArn: new(topic), Protocol: new("sqs"), Endpoint: new(queue), Attributes: map[string]string{"RawMessageDelivery": "true"},
+		}))
+		n.Must(n.SNS.Publish(ctx, &awssns.PublishInput{TopicArn: new(topic), Message: new("first, "), MessageGroupId: new("g"), MessageDeduplicationId: new("d")}))
+		n.redrive(n.targetARN())
+		if got := n.receiveAll("q.fifo"); got != "first, m red" {
 			n.T.Errorf("got %q after the redrive", got)
 		}
 	})

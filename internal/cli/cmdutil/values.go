@@ -20,7 +20,7 @@ func ValueReaders() []kong.Option {
 	text := valueReader[string]{"a value", func(text string) (string, error) { return text, nil }}
 	network := valueReader[netip.Prefix]{"a network such as 10.0.0.0/8, or 10.0.0.1/32 for one address", netip.ParsePrefix}
 	return []kong.Option{
-		kong.KindMapper(reflect.String, text.mapper()), text.list(), network.list(),
+		text.single(), text.list(), network.list(),
 		valueReader[int]{"a whole number", strconv.Atoi}.single(),
 		valueReader[uint64]{"a whole number, 0 or more", parseCount}.single(),
 		valueReader[time.Duration]{"a duration such as 250ms, 10s or 1h30m", parseDuration}.single(),
@@ -46,14 +46,9 @@ func (r valueReader[T]) read(text string) (reflect.Value, error) {
 	return reflect.ValueOf(value), nil
 }
 
-// single registers the mapper for flags of type T.
+// single returns the mapper for flags of type T. Enum values are case-insensitive.
 func (r valueReader[T]) single() kong.Option {
-	return kong.TypeMapper(reflect.TypeFor[T](), r.mapper())
-}
-
-// mapper decodes a value of type T, or of a type that is defined as T. Enum values are case-insensitive.
-func (r valueReader[T]) mapper() kong.MapperFunc {
-	return func(ctx *kong.DecodeContext, target reflect.Value) error {
+	return kong.TypeMapper(reflect.TypeFor[T](), kong.MapperFunc(func(ctx *kong.DecodeContext, target reflect.Value) error {
 		text, err := PopValue(ctx, r.wanted)
 		if err != nil {
 			return err
@@ -65,9 +60,9 @@ func (r valueReader[T]) mapper() kong.MapperFunc {
 		if err != nil {
 			return err
 		}
-		target.Set(value.Convert(target.Type()))
+		target.Set(value)
 		return nil
-	}
+	}))
 }
 
 // list returns the mapper for []T flags. Commas or newlines separate the items, unless the tag has sep:"none".

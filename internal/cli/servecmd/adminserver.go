@@ -11,7 +11,7 @@ import (
 
 // newAdminServer returns the HTTP server of the admin port and the console.
 func (b *broker) newAdminServer(f *serveFlags, port *admin.Port) *http.Server {
-	handler := webconsole.New(webconsole.Config{Port: port, Mode: f.Console, Node: f.Node, Logger: b.log})
+	handler := webconsole.New(webconsole.Config{Port: port, Mode: webconsole.Mode(f.Console), Node: f.Node, Logger: b.log})
 	server := adminhttp.NewServer(handler, MaxAdminConnections())
 	server.ErrorLog = slog.NewLogLogger(b.log.Handler(), slog.LevelDebug)
 	b.buffers.add(server.BufferedBytes)

@@ -134,7 +134,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 		return err
 	}
 	b.peers = config.PeerCredentials
-	if f.Console != webconsole.Off {
+	if webconsole.Mode(f.Console) != webconsole.Off {
 		config.Console = b.adminTLS.advertised(b.adminPort.Addr())
 	}
 	config.Seed.SNSURL, config.APIURL = b.apiURL(), b.apiURLAt(peerHost(&config))
@@ -155,7 +155,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	if b.resources != nil {
 		api.Resources = b.resources.health
 	}
-	if f.Console != webconsole.Off {
+	if webconsole.Mode(f.Console) != webconsole.Off {
 		api.ConsoleURL = b.consoleURLAt
 	}
 	if b.api, err = all.NewAPI(b.node, api); err != nil {
@@ -172,7 +172,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 		APIURL:  b.apiURLAt,
 		Access:  b.adminAccess(f),
 		RootKey: f.rootKey, NeverOpen: f.neverOpen(),
-		NoConsole: f.Console == webconsole.Off,
+		NoConsole: webconsole.Mode(f.Console) == webconsole.Off,
 	})
 	b.admin = b.newAdminServer(f, port)
 	return nil

@@ -8,16 +8,15 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
-	webconsole "holdfast.internal/httpapi/console"
 )
 
 // adminFlags configure access to the admin port.
 type adminFlags struct {
-	AdminAuth    string          `enum:"auto,always" default:"auto" placeholder:"auto|always" help:"When the admin port requires an access key or token: auto exempts loopback and --insecure; always exempts nothing (default: ${default})."`
-	AdminHost    []string        `placeholder:"NAME" help:"Host names that the admin port accepts in addition to its IP addresses, localhost, the names in --admin-tls-cert and the host of --public-url."`
-	AdminTLSCert string          `name:"admin-tls-cert" type:"path" placeholder:"FILE" help:"Serve the admin port over HTTPS with this certificate. It is reloaded when the file changes and on SIGHUP."`
-	AdminTLSKey  string          `name:"admin-tls-key" type:"path" placeholder:"FILE" help:"Private key for --admin-tls-cert."`
-	Console      webconsole.Mode `enum:"off,read,full" default:"full" placeholder:"off|read|full" help:"Mode of the web console on the admin port: off, read (read-only) or full (default: ${default})."`
+	AdminAuth    string   `enum:"auto,always" default:"auto" placeholder:"auto|always" help:"When the admin port requires an access key or token: auto exempts loopback and --insecure; always exempts nothing (default: ${default})."`
+	AdminHost    []string `placeholder:"NAME" help:"Host names that the admin port accepts in addition to its IP addresses, localhost, the names in --admin-tls-cert and the host of --public-url."`
+	AdminTLSCert string   `name:"admin-tls-cert" type:"path" placeholder:"FILE" help:"Serve the admin port over HTTPS with this certificate. It is reloaded when the file changes and on SIGHUP."`
+	AdminTLSKey  string   `name:"admin-tls-key" type:"path" placeholder:"FILE" help:"Private key for --admin-tls-cert."`
+	Console      string   `enum:"off,read,full" default:"full" placeholder:"off|read|full" help:"Mode of the web console on the admin port: off, read (read-only) or full (default: ${default})."`
 }
 
 func (f *adminFlags) checkAdmin() error {

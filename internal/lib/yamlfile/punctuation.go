@@ -19,10 +19,13 @@ var unambiguous = regexp.MustCompile(strings.Join([]string{
 // Masks are Unicode noncharacters, which the YAML library reads like letters.
 const punctuation, firstMask = ">[],?", '\ufdd0'
 
+// hasMask matches a text that already contains a mask or its escape, which unmasking would alter.
+var hasMask = regexp.MustCompile(`(?i)[\x{fdd0}-\x{fdd4}]|\\u(0000)?fdd[0-4]`)
+
 // maskPunctuation hides the punctuation of unambiguous values from the YAML library. Unlike added quotes, masks keep
 // the columns, and do no harm to a match inside a string or a comment.
 func maskPunctuation(text string) string {
-	if strings.Map(unmask, text) != text {
+	if hasMask.MatchString(text) {
 		return text
 	}
 	var masked strings.Builder

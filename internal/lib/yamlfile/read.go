@@ -27,6 +27,9 @@ type Document struct {
 	Root     *yaml.Node
 	Line     int // where the document starts
 	Warnings []Problem
+	// Folded is the first line on which an unquoted value continues on the next line, or 0. Tools wrap long text that
+	// way, so it is no warning.
+	Folded int
 
 	source map[*yaml.Node]string // the text of each node, if the file is JSON
 }
@@ -71,7 +74,8 @@ func ReadAll(data []byte) (documents []*Document, problem *Problem) {
 		if alias := new(expansion).excessiveAlias(node); alias != nil {
 			return documents, &Problem{alias.Line, "alias *" + alias.Value + " makes the file too large or too deeply nested; check what it refers to"}
 		}
-		documents = append(documents, &Document{Root: node.Content[0], Line: node.Line, Warnings: source.warnings(node.Content[0], 0)})
+		root := node.Content[0]
+		documents = append(documents, &Document{Root: root, Line: node.Line, Warnings: source.warnings(root, 0), Folded: source.firstFolded(root)})
 	}
 	return documents, problem
 }

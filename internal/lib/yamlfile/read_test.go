@@ -106,6 +106,8 @@ func TestSyntaxErrorsNameTheLineAndCause(t *testing.T) {
 	for line, want := range map[string]string{
 		"b: [>100]":               `starts with > needs quotes, as in ">"`,
 		"b: >= 100":               "starts with > needs quotes",
+		`b: [>, "\uFDD0"]`:        "starts with > needs quotes",
+		"b: *password":            "put quotes around a value that starts with *",
 		"b: @team":                "starts with @ needs quotes",
 		"b: {c: %d}":              "starts with % needs quotes",
 		"b: Alert: disk full":     "a colon and a space",

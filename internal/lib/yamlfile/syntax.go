@@ -35,6 +35,7 @@ var causes = []struct {
 	message string
 }{
 	{"alphabetic or numeric character", regexp.MustCompile(`\*`), `a value that starts with * needs quotes, as in "*"`},
+	{"unknown anchor", regexp.MustCompile(`\*`), `unknown anchor; define it earlier, or put quotes around a value that starts with *`}, // the name may be a secret
 	{"cannot start any token", regexp.MustCompile("(?:^|[:,\\[{-]) *([>|@%])"), `a value that starts with $1 needs quotes, as in "$1"`},
 	{"expected comment or line break", regexp.MustCompile(`[:-] +([>|])`), `a value that starts with $1 needs quotes, as in "$1"`},
 	{"escape", regexp.MustCompile(`\\`), `a backslash inside double quotes starts an escape; use single quotes, or write \\`},

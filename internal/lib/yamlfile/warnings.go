@@ -52,6 +52,19 @@ func (s source) spansLines(node *yaml.Node) bool {
 	return isUnquoted(node) && node.Anchor == "" && slices.Contains(rest[:min(len(rest), len([]rune(node.Value)))], '\n')
 }
 
+// firstFolded returns the line of the first unquoted scalar in or below a node that spans lines, or 0.
+func (s source) firstFolded(node *yaml.Node) int {
+	if s.spansLines(node) {
+		return node.Line
+	}
+	for _, child := range node.Content {
+		if line := s.firstFolded(child); line != 0 {
+			return line
+		}
+	}
+	return 0
+}
+
 // warnings finds the places in and below a node where YAML probably reads something other than what was meant.
 func (s source) warnings(node *yaml.Node, depth int) (found []Problem) {
 	warn := func(at *yaml.Node, message string) {

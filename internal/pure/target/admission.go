@@ -1,7 +1,7 @@
 package target
 
 // Admission is how a bus accepts events. A service cannot retry the events that it emits, so they are accepted despite
-// storage quotas and full targets, and wait there like any other accepted event.
+// storage quotas and full targets, and wait there like any other accepted event, until the bus's backlog is half full.
 type Admission uint8
 
 // The kinds of admission.

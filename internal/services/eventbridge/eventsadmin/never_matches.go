@@ -138,6 +138,9 @@ func (b *busEvents) sourceObstacle(source, detailType *target.Condition) string 
 	case scheduled && !isDefault && b.fedByDefaultBus():
 		return ""
 	case alarms && !hasType(eventformat.AlarmStateChange, eventformat.AlarmConfigurationChange):
+		if i := slices.IndexFunc(source.Exact, func(name string) bool { return name != eventformat.AlarmSource }); i >= 0 {
+			return notEmitted(source.Exact[i])
+		}
 		return fmt.Sprintf(`The "detail-type" of an event from %s is %q or %q.`,
 			eventformat.AlarmSource, eventformat.AlarmStateChange, eventformat.AlarmConfigurationChange)
 	case alarms && !isDefault && !b.fedByDefaultBus():
@@ -149,6 +152,10 @@ func (b *busEvents) sourceObstacle(source, detailType *target.Condition) string 
 	case scheduled:
 		return "A scheduled rule sends its event only to its own targets. Add the targets to that rule."
 	}
+	return notEmitted(slices.Concat(source.Exact, source.Prefixes)[0])
+}
+
+func notEmitted(source string) string {
 	return fmt.Sprintf("Holdfast emits no such event for the source %.80q. To relay these events from AWS with PutEvents, "+
-		"add the source to the relayed-sources setting.", slices.Concat(source.Exact, source.Prefixes)[0])
+		"add the source to the relayed-sources setting.", source)
 }

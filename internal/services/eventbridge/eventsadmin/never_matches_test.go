@@ -30,6 +30,7 @@ func TestRuleThatCanNeverMatchIsAFindingWithTheCause(t *testing.T) {
 		{"default", `{"source":["aws.s3","aws.tag"]}`, `"aws.s3". To relay`},
 		{"default", `{"source":[{"prefix":"aws.ec"},{"wildcard":"aws.s*"}]}`, "relayed-sources"},
 		{"default", `{"source":["aws.cloudwatch"],"detail-type":["AWS API Call via CloudTrail"]}`, "CloudWatch Alarm State Change"},
+		{"default", `{"source":["aws.cloudwatch","aws.s3"],"detail-type":["Object Created"]}`, `"aws.s3". To relay`},
 		{"default", scheduled, "only to its own targets"},
 		{"apart", alarms, "to the default bus"},
 		{"apart", scheduled, "only to its own targets"},

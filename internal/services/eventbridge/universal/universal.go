@@ -28,7 +28,7 @@ func invalid(format string, args ...any) error {
 	return fmt.Errorf("%w. Reason: %s.", ErrInput, strings.TrimSuffix(fmt.Sprintf(format, args...), ".")) //nolint:revive,staticcheck // an API message
 }
 
-// members lists the members of each operation's request. Others are rejected, so that a typo cannot drop attributes.
+// members lists the top-level members of each operation's request. Others are rejected, so that a typo is noticed.
 var members = map[string][]string{
 	target.SendMessage: {"QueueUrl", "MessageBody", "DelaySeconds", "MessageAttributes", "MessageSystemAttributes", "MessageGroupId", "MessageDeduplicationId"},
 	target.Publish:     {"TopicArn", "TargetArn", "Message", "Subject", "MessageStructure", "MessageAttributes", "MessageGroupId", "MessageDeduplicationId"},
