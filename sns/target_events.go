@@ -28,6 +28,9 @@ func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 		return Done{}, nil
 	}
 	if err := s.admitEvents(&at, t, &c); err != nil {
+		if c.Admission != target.FromClient {
+			s.addEvent(Event{Kind: BusFull, Topic: c.Topic, Jobs: len(c.Events)})
+		}
 		return nil, err
 	}
 	left, kept := s.publishSteps(t)

@@ -147,7 +147,7 @@ var snsTexts = map[sns.Reason]string{
 	sns.ReasonNoRedrive:         invalid + "no redrive is running",
 	sns.ReasonRedriveFromLive:   invalid + "the former subscription still exists; unsubscribe it first",
 	sns.ReasonRedrivePending:    invalid + "the subscription is pending confirmation",
-	sns.ReasonNoDeadLetterQueue: invalid + "the subscription has no dead-letter queue, or the queue does not exist",
+	sns.ReasonNoDeadLetterQueue: invalid + "no dead-letter queue is configured, or the queue does not exist",
 	sns.ReasonTooManyRedrives:   invalid + "{0} redrives are already running",
 
 	// Endpoints.

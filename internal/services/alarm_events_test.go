@@ -149,6 +149,7 @@ func TestAlarmEventsWaitForAFullTargetAndReportWhatTheBusRejects(t *testing.T) {
 			n.T.Errorf("an event for no full target: got %+v and %v", out, err)
 		}
 		n.expectReported("alarm-event-dropped")
+		n.Expect("GET /status", `"bus-full":49\b`)
 		if history := n.cloudWatch("DescribeAlarmHistory", `{"AlarmName":"a49"}`); !strings.Contains(history, "Failed to send an event to the default event bus") {
 			n.T.Errorf("got the history %s, want the dropped event", history)
 		}

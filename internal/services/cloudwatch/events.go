@@ -2,23 +2,20 @@ package cloudwatch
 
 import (
 	"errors"
-	"slices"
 	"strconv"
 
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/services/eventbridge/eventformat"
-	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
 )
 
 // emitter puts the events of one account's alarms on its default bus, in the log entry that changes them. A rejected
-// event does not undo the change, and is recorded in the alarm's history.
+// event does not undo the change, and is counted as dropped and recorded in the alarm's history.
 type emitter struct {
 	entry     fsm.Entry
 	history   *history
 	admission target.Admission
-	rejection *sns.Error // once set, further events are dropped unbuilt, which bounds the work of an entry
 }
 
 func (s *State) emitter(e fsm.Entry, admission target.Admission) *emitter {
@@ -50,34 +47,16 @@ func (m *emitter) emit(a *Alarm, detailType, change string, detail func(*jsonWri
 	if e.Version() < eventformat.AlarmEventsVersion || e.Topics().TargetCount(bus) == 0 {
 		return
 	}
-	if m.rejection == nil {
-		var w jsonWriter
-		w.object("", func() { detail(&w) })
-		arn := a.ARN(e.ARNs())
-		id := sns.MessageID(target.NewID(arn, change, strconv.FormatUint(a.Revision, 10), strconv.FormatInt(int64(e.Now()), 10)))
-		event := eventformat.Event{
-			ID: id.String(), DetailType: detailType, Source: eventformat.AlarmSource, Account: a.Account, Region: e.ARNs().Region,
-			Time: int64(e.Now()), Resources: []string{arn}, Detail: string(w.text),
-		}
-		_, err := e.Apply(sns.PublishEvents{Topic: bus, Events: []sns.EventEntry{{ID: id}}, Admission: m.admission}, event.Append(nil))
-		m.rejection, _ = errors.AsType[*sns.Error](err)
+	var w jsonWriter
+	w.object("", func() { detail(&w) })
+	arn := a.ARN(e.ARNs())
+	id := sns.MessageID(target.NewID(arn, change, strconv.FormatUint(a.Revision, 10), strconv.FormatInt(int64(e.Now()), 10)))
+	event := eventformat.Event{
+		ID: id.String(), DetailType: detailType, Source: eventformat.AlarmSource, Account: a.Account, Region: e.ARNs().Region,
+		Time: int64(e.Now()), Resources: []string{arn}, Detail: string(w.text),
 	}
-	if m.rejection != nil {
-		m.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: EventDropped, Failure: string(m.rejection.Code)})
+	_, err := e.Apply(sns.PublishEvents{Topic: bus, Events: []sns.EventEntry{{ID: id}}, Admission: m.admission}, event.Append(nil))
+	if rejection, ok := errors.AsType[*sns.Error](err); ok {
+		m.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: EventDropped, Failure: string(rejection.Code)})
 	}
-}
-
-// DroppedEvents returns, for each account whose default bus has rejected an alarm's event since a time, the latest
-// history item that records it.
-func DroppedEvents(v fsm.View, since clustertime.Time) (items []HistoryItem) {
-	seen := map[string]bool{}
-	for _, item := range slices.Backward(stateOf(v).history.items) {
-		if item.Time < since {
-			break
-		}
-		if item.Event == EventDropped && !seen[item.Account] {
-			items, seen[item.Account] = append(items, *item), true
-		}
-	}
-	return items
 }

@@ -8,7 +8,6 @@ import (
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
-	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/internal/services/cloudwatch/metricquery"
 	"holdfast.internal/raftfsm"
@@ -30,9 +29,6 @@ func (s *service) addProblems(facts *trouble.Facts) {
 		version := v.Settings().Version
 		facts.Problems = append(facts.Problems, alarmLimit.Problems(version, cloudwatch.AlarmUsage(v))...)
 		facts.Problems = append(facts.Problems, seriesLimit.Problems(version, cloudwatch.SeriesUsage(v, facts.Now))...)
-		for _, item := range cloudwatch.DroppedEvents(v, facts.Now.Add(-loss.Window)) {
-			facts.Problems = append(facts.Problems, eventDropped(item))
-		}
 	})
 	alarms := s.alarms()
 	if len(alarms) == 0 {
@@ -115,17 +111,6 @@ func denied(a *cloudwatch.Alarm, topic string, effect target.Denial, facts *trou
 		Describe: func(site trouble.Site) (string, string) {
 			return "The policy of the topic " + topic + " explicitly denies the alarm. " + result,
 				trouble.CommandLine("holdfast", "topic", "show", "--account", a.Account, "--admin", site.Admin) + " " + trouble.Operand(topic)
-		},
-	}
-}
-
-func eventDropped(item cloudwatch.HistoryItem) trouble.Problem {
-	return trouble.Problem{
-		Kind: "alarm-event-dropped", Severity: trouble.Warning, Subject: subjectOf(item.Key), Since: item.Time,
-		Describe: func(site trouble.Site) (string, string) {
-			return "The event about a change of the alarm was dropped, because the default bus had too many unfinished events or pending " +
-					"deliveries. Other alarms of the account may be affected too. Consume the messages of the bus's full targets, or remove them.",
-				trouble.CommandLine("holdfast", "bus", "list", "--account", item.Account, "--admin", site.Admin)
 		},
 	}
 }
