@@ -18,8 +18,9 @@ func (s *State) admitEvents(at *Moment, t *topic, c *PublishEvents) *Error {
 	if backlogged && s.isCongested(t) || c.Admission == target.Deferred && (backlogged || s.hasTooManyJobs(at, t)) {
 		return throttled()
 	}
-	// Events that would wait get only half of the backlog, so that they cannot block the events of clients.
-	if len(t.fanOuts) >= maxUnfinished/2 {
+	// Events that would wait get only half of the backlog, so that they cannot block the events of clients. One command
+	// can emit many events, so this check stops when the entry's steps are used up.
+	if len(t.fanOuts) >= maxUnfinished/2 && s.left > 0 {
 		return s.checkTargets(at, t, c.Events, false)
 	}
 	return nil
@@ -38,13 +39,16 @@ func (s *State) checkEvents(at *Moment, t *topic, events []EventEntry, forwarded
 	if s.isBacklogged(at, t, len(events), sizeOfEvents(events)) || s.hasTooManyJobs(at, t) {
 		return throttled()
 	}
+	if err := checkAccount(at, t); err != nil {
+		return err
+	}
 	return s.checkTargets(at, t, events, forwarded)
 }
 
-// checkTargets returns an error if the bus's account is at its quota, or if an event would reach a full destination.
+// checkTargets returns an error if an event would reach a full destination.
 func (s *State) checkTargets(at *Moment, t *topic, events []EventEntry, forwarded bool) *Error {
-	if err := checkAccount(at, t); err != nil || len(t.fullQueues) == 0 {
-		return err
+	if len(t.fullQueues) == 0 {
+		return nil
 	}
 	t.fullQueues = slices.DeleteFunc(slices.Clone(t.fullQueues), func(id SubscriptionID) bool {
 		return t.ids[id] == nil || !s.isFull(at, t, t.ids[id].target(), false)

@@ -30,11 +30,12 @@ func (l lines) ofPolicy(document json.RawMessage) int {
 type decoder struct {
 	document *yamlfile.Document
 	lines    lines
+	inTags   bool // tag values are prose, which tools may wrap
 }
 
 func decodeFile(document *yamlfile.Document) (*File, lines, error) {
 	var f File
-	d := decoder{document, lines{}}
+	d := decoder{document: document, lines: lines{}}
 	if err := d.decode(yamlfile.Entry{Key: "the file", Line: document.Root.Line, Value: document.Root}, reflect.ValueOf(&f).Elem()); err != nil {
 		return nil, nil, err
 	}
@@ -50,8 +51,12 @@ func (d decoder) decode(e yamlfile.Entry, into reflect.Value) error {
 			d.lines[&document[0]] = e.Line
 		}
 		return err
+	case yamlfile.IsNull(e.Value) && e.Value.Value == "" && into.Type() == reflect.TypeFor[*bool]():
+		return fmt.Errorf("line %d: %s: expected true or false", e.Line, e.Key)
 	case yamlfile.IsNull(e.Value):
 		return nil
+	case d.document.IsFolded(e.Value) && !d.inTags:
+		return foldError(e.Value)
 	case kind == reflect.Pointer:
 		into.Set(reflect.New(into.Type().Elem()))
 		return d.decode(e, into.Elem())
@@ -96,6 +101,7 @@ func (d decoder) decodeList(e yamlfile.Entry, into reflect.Value) error {
 
 func (d decoder) decodeMap(entries []yamlfile.Entry, into reflect.Value) error {
 	into.Set(reflect.MakeMap(into.Type()))
+	d.inTags = into.Type().Elem().Kind() == reflect.String
 	for _, e := range entries {
 		value := reflect.New(into.Type().Elem()).Elem()
 		if err := d.decode(e, value); err != nil {
@@ -160,4 +166,8 @@ func decodeScalar(e yamlfile.Entry, into reflect.Value) error {
 
 func tagError(node *yaml.Node) error {
 	return fmt.Errorf("line %d: YAML tags are not supported; a value that starts with ! needs quotes", node.Line)
+}
+
+func foldError(node *yaml.Node) error {
+	return fmt.Errorf("line %d: the value continues on the next line; check the dashes, colons and indentation, or put quotes around it", node.Line)
 }

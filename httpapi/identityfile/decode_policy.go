@@ -19,24 +19,26 @@ func (d decoder) policy(node *yaml.Node) (json.RawMessage, error) {
 		return json.RawMessage(node.Value), nil
 	}
 	var out bytes.Buffer
-	err := writeJSON(&out, node)
+	err := d.writeJSON(&out, node)
 	return out.Bytes(), err
 }
 
 // writeJSON writes numbers and booleans as strings, which mean the same in a policy and are valid everywhere in it.
-func writeJSON(out *bytes.Buffer, node *yaml.Node) error {
+func (d decoder) writeJSON(out *bytes.Buffer, node *yaml.Node) error {
 	switch {
 	case yamlfile.HasCustomTag(node):
 		return tagError(node)
 	case yamlfile.IsNull(node): // an empty Condition would make its statement unconditional
 		return fmt.Errorf("line %d: a value is missing in the policy; check the indentation of the next line", node.Line)
+	case d.document.IsFolded(node), node.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0: // a joined list would match nothing
+		return foldError(node)
 	case node.Kind == yaml.ScalarNode:
 		writeString(out, node.Value)
 	case node.Kind == yaml.SequenceNode:
 		out.WriteByte('[')
 		for i, item := range node.Content {
 			separate(out, i)
-			if err := writeJSON(out, yamlfile.Resolve(item)); err != nil {
+			if err := d.writeJSON(out, yamlfile.Resolve(item)); err != nil {
 				return err
 			}
 		}
@@ -51,7 +53,7 @@ func writeJSON(out *bytes.Buffer, node *yaml.Node) error {
 			separate(out, i)
 			writeString(out, e.Key)
 			out.WriteByte(':')
-			if err := writeJSON(out, e.Value); err != nil {
+			if err := d.writeJSON(out, e.Value); err != nil {
 				return err
 			}
 		}

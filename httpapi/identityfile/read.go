@@ -37,7 +37,7 @@ func Read(text []byte, directory string) (*File, error) {
 	return f, err
 }
 
-// readDocument rejects YAML that has warnings or folded lines, because a misread name or policy could grant the wrong access.
+// readDocument rejects YAML that has warnings, because a misread name or policy could grant the wrong access.
 func readDocument(data []byte) (*yamlfile.Document, error) {
 	if text := yamlfile.Text(data); json.Valid([]byte(text)) { // even if it is not UTF-8, so that a node with such a file starts
 		return yamlfile.FromJSON(text), nil
@@ -45,9 +45,6 @@ func readDocument(data []byte) (*yamlfile.Document, error) {
 	document, problem := yamlfile.Read(data)
 	if problem == nil && len(document.Warnings) > 0 {
 		problem = &document.Warnings[0]
-	}
-	if problem == nil && document.Folded != 0 {
-		problem = &yamlfile.Problem{Line: document.Folded, Message: "the value continues on the next line; check the dashes, colons and indentation, or put quotes around it"}
 	}
 	if problem != nil {
 		return nil, errors.New(problem.String())

@@ -74,19 +74,22 @@ func TestReadNamesTheLineAndCause(t *testing.T) {
 		"name: shop\n    active false":               "continues on the next line",
 		"policies: {p: {Condition: }}":               "a value is missing",
 		"policies: {p: {Condition: {IpAddress: ~}}}": "a value is missing",
-		"users: app":                                 "users: expected a list",
-		"users: [app]":                               "an item of users: expected a mapping",
-		"name: !Ref Shop":                            "YAML tags are not supported",
-		"name: [a]":                                  "name: expected a single value",
-		"quotas: {max_rate: 1,000}":                  "ends a value",
-		"quotas: {max_rate: many}":                   "max_rate: expected an integer",
-		"policies: {p: {}}":                          `policy "p": malformed`,
-		"policies: {p: {Resource: *}}":               "starts with * needs quotes",
-		"users: [{name: a}, {name: A}]":              "defined more than once",
-		"users: [{keys: [{active: hunter2}]}]":       "active: expected true or false",
-		"users: [{keys: [{secret:hunter2}]}]":        "put a space after its colon",
-		"users: [{keys: [{secret_file: no}]}]":       "key 1: open ",
-		"users: [{name: a, keys: [{id: a/b}]}]":      "an access key ID must",
+		"policies: {p: {Resource: &r a\n    b}}":     "continues on the next line",
+		"policies: {p: {Resource: a" + strings.Repeat(" ", 30) + "\n    b}}": "continues on the next line",
+		"users: [{keys: [{active: }]}]":                                      "active: expected true or false",
+		"users: app":                                                         "users: expected a list",
+		"users: [app]":                                                       "an item of users: expected a mapping",
+		"name: !Ref Shop":                                                    "YAML tags are not supported",
+		"name: [a]":                                                          "name: expected a single value",
+		"quotas: {max_rate: 1,000}":                                          "ends a value",
+		"quotas: {max_rate: many}":                                           "max_rate: expected an integer",
+		"policies: {p: {}}":                                                  `policy "p": malformed`,
+		"policies: {p: {Resource: *}}":                                       "starts with * needs quotes",
+		"users: [{name: a}, {name: A}]":                                      "defined more than once",
+		"users: [{keys: [{active: hunter2}]}]":                               "active: expected true or false",
+		"users: [{keys: [{secret:hunter2}]}]":                                "put a space after its colon",
+		"users: [{keys: [{secret_file: no}]}]":                               "key 1: open ",
+		"users: [{name: a, keys: [{id: a/b}]}]":                              "an access key ID must",
 	} {
 		_, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  "+line+"\n"), t.TempDir())
 		if got := fmt.Sprint(err); !strings.HasPrefix(got, "line 3: ") || !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
@@ -95,19 +98,19 @@ func TestReadNamesTheLineAndCause(t *testing.T) {
 	}
 }
 
-func TestReadRejectsAListItemWithoutItsDash(t *testing.T) {
-	_, err := identityfile.Read([]byte(`accounts:
-- id: 111111111111
-  policies:
-    p:
-      Statement:
-      - Effect: Deny
-        Action: sqs:*
-        Resource:
-        - arn:aws:sqs:*:*:a
-          arn:aws:sqs:*:*:b
-`), "")
-	if got := fmt.Sprint(err); !strings.HasPrefix(got, "line 9: the value continues on the next line") {
-		t.Errorf("got %s, want line 9 and the cause", got)
+func TestReadRejectsResourcesThatYAMLJoins(t *testing.T) {
+	const start = "accounts:\n- id: 111111111111\n  policies:\n    p:\n      Statement:\n        Effect: Deny\n        Action: sqs:*\n"
+	for resources, line := range map[string]int{"\n- arn:a\n  arn:b": 9, "&r\narn:a\narn:b": 8, "|\narn:a": 8, ">-\narn:a\narn:b": 8} {
+		_, err := identityfile.Read([]byte(start+"        Resource: "+strings.ReplaceAll(resources, "\n", "\n          ")), "")
+		if want := fmt.Sprintf("line %d: the value continues on the next line", line); !strings.HasPrefix(fmt.Sprint(err), want) {
+			t.Errorf("%q: got %v, want %s", resources, err, want)
+		}
+	}
+}
+
+func TestReadAcceptsAWrappedTagAndAnchoredValues(t *testing.T) {
+	file, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  name: &n\n    shop\n  users:\n  - name: *n\n    tags:\n      note: long\n        text\n"), "")
+	if err != nil || file.Accounts[0].Users[0].Name != "shop" || file.Accounts[0].Users[0].Tags["note"] != "long text" {
+		t.Errorf("got %+v, %v", file, err)
 	}
 }

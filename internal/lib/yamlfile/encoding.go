@@ -57,8 +57,10 @@ func CheckEncoding(data []byte) *Problem {
 }
 
 func unreadableAt(text string, offset int) *Problem {
-	return &Problem{lineAt(text, offset),
-		fmt.Sprintf("byte %#02x is not printable UTF-8; if the file is in Windows-1252 or another encoding, save the file as UTF-8", text[offset])}
+	return &Problem{
+		lineAt(text, offset),
+		fmt.Sprintf("byte %#02x is not printable UTF-8; if the file is in Windows-1252 or another encoding, save the file as UTF-8", text[offset]),
+	}
 }
 
 func lineAt(text string, offset int) int { return 1 + strings.Count(text[:offset], "\n") }

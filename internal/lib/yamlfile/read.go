@@ -27,10 +27,8 @@ type Document struct {
 	Root     *yaml.Node
 	Line     int // where the document starts
 	Warnings []Problem
-	// Folded is the first line on which an unquoted value continues on the next line, or 0. Tools wrap long text that
-	// way, so it is no warning.
-	Folded int
 
+	text   source                // empty if the file is JSON
 	source map[*yaml.Node]string // the text of each node, if the file is JSON
 }
 
@@ -75,7 +73,7 @@ func ReadAll(data []byte) (documents []*Document, problem *Problem) {
 			return documents, &Problem{alias.Line, "alias *" + alias.Value + " makes the file too large or too deeply nested; check what it refers to"}
 		}
 		root := node.Content[0]
-		documents = append(documents, &Document{Root: root, Line: node.Line, Warnings: source.warnings(root, 0), Folded: source.firstFolded(root)})
+		documents = append(documents, &Document{Root: root, Line: node.Line, Warnings: source.warnings(root, 0), text: source})
 	}
 	return documents, problem
 }
@@ -92,6 +90,12 @@ func decode(text string) (documents []*yaml.Node, err error) {
 		}
 		documents = append(documents, document)
 	}
+}
+
+// IsFolded reports whether YAML has joined several lines into an unquoted value. Tools wrap long text that way, so it
+// causes no warning.
+func (d *Document) IsFolded(node *yaml.Node) bool {
+	return d.text.runes != nil && d.text.spansLines(node)
 }
 
 // Explain adds the document's warnings to an error about its content, because they are the likely cause.

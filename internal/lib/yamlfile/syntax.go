@@ -36,14 +36,18 @@ var causes = []struct {
 }{
 	{"alphabetic or numeric character", regexp.MustCompile(`\*`), `a value that starts with * needs quotes, as in "*"`},
 	{"unknown anchor", regexp.MustCompile(`\*`), `unknown anchor; define it earlier, or put quotes around a value that starts with *`}, // the name may be a secret
-	{"cannot start any token", regexp.MustCompile("(?:^|[:,\\[{-]) *([>|@%])"), `a value that starts with $1 needs quotes, as in "$1"`},
+	{"cannot start any token", regexp.MustCompile(`(?:^|[:,\[{-]) *([>|@%])`), `a value that starts with $1 needs quotes, as in "$1"`},
 	{"expected comment or line break", regexp.MustCompile(`[:-] +([>|])`), `a value that starts with $1 needs quotes, as in "$1"`},
 	{"escape", regexp.MustCompile(`\\`), `a backslash inside double quotes starts an escape; use single quotes, or write \\`},
 	{"hexdecimal", regexp.MustCompile(`\\`), `a backslash inside double quotes starts an escape; use single quotes, or write \\`},
-	{"mapping values are not allowed", regexp.MustCompile(`: .*:(\s|$)`),
-		`mapping values are not allowed here; a value that contains a colon and a space, or ends with a colon, needs quotes`},
-	{"did not find expected", regexp.MustCompile(`^[\w -]*[:-] +(?:"[^"]*"|'[^']*'|\[[^\[\]]*\]|\{[^{}]*\}) *[\pL\d<]`),
-		"text follows the closing quote or bracket; put quotes around the whole value, of a kind that it does not contain"},
+	{
+		"mapping values are not allowed", regexp.MustCompile(`: .*:(\s|$)`),
+		`mapping values are not allowed here; a value that contains a colon and a space, or ends with a colon, needs quotes`,
+	},
+	{
+		"did not find expected", regexp.MustCompile(`^[\w -]*[:-] +(?:"[^"]*"|'[^']*'|\[[^\[\]]*\]|\{[^{}]*\}) *[\pL\d<]`),
+		"text follows the closing quote or bracket; put quotes around the whole value, of a kind that it does not contain",
+	},
 }
 
 // advice is added to an error of the YAML library that no cause or slip explains.

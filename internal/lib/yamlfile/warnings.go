@@ -48,21 +48,16 @@ func (s source) after(scalar *yaml.Node) string {
 
 // spansLines reports whether YAML has joined several lines into an unquoted scalar.
 func (s source) spansLines(node *yaml.Node) bool {
-	rest := s.runes[s.offset(node):]
-	return isUnquoted(node) && node.Anchor == "" && slices.Contains(rest[:min(len(rest), len([]rune(node.Value)))], '\n')
-}
-
-// firstFolded returns the line of the first unquoted scalar in or below a node that spans lines, or 0.
-func (s source) firstFolded(node *yaml.Node) int {
-	if s.spansLines(node) {
-		return node.Line
+	if !isUnquoted(node) {
+		return false
 	}
-	for _, child := range node.Content {
-		if line := s.firstFolded(child); line != 0 {
-			return line
+	rest, value := s.runes[s.offset(node):], []rune(node.Value)
+	if node.Anchor != "" {
+		for rest = rest[min(len(rest), len("&"+node.Anchor)):]; len(rest) > 0 && unicode.IsSpace(rest[0]); {
+			rest = rest[1:]
 		}
 	}
-	return 0
+	return !slices.Equal(rest[:min(len(rest), len(value))], value)
 }
 
 // warnings finds the places in and below a node where YAML probably reads something other than what was meant.

@@ -32,7 +32,7 @@ func (m *emitter) configured(old, a *Alarm) {
 	switch {
 	case old == nil:
 		m.configurationChanged("create", nil, a)
-	case !old.Config.equal(&a.Config):
+	case !old.equal(&a.Config):
 		m.configurationChanged("update", old, a)
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 const traceHeader = "AWSTraceHeader"
 
+// The wire names of message attributes and their list values.
 var (
 	Attributes       = wire.Map{JSON: "MessageAttributes", Query: "MessageAttribute", Key: "Name", Value: "Value"}
 	systemAttributes = wire.Map{JSON: "MessageSystemAttributes", Query: "MessageSystemAttribute", Key: "Name", Value: "Value"}
