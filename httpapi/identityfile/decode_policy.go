@@ -15,7 +15,10 @@ func (d decoder) policy(node *yaml.Node) (json.RawMessage, error) {
 	if text, ok := d.document.Source(node); ok {
 		return json.RawMessage(text), nil
 	}
-	if node.Kind == yaml.ScalarNode && json.Valid([]byte(node.Value)) { // JSON that is pasted as a string
+	if node.Kind == yaml.ScalarNode && !yamlfile.IsNull(node) && !yamlfile.HasCustomTag(node) { // JSON that is pasted as a string
+		if !json.Valid([]byte(node.Value)) {
+			return nil, fmt.Errorf("line %d: a policy must be a mapping, or a string of valid JSON", node.Line)
+		}
 		return json.RawMessage(node.Value), nil
 	}
 	var out bytes.Buffer
@@ -30,7 +33,7 @@ func (d decoder) writeJSON(out *bytes.Buffer, node *yaml.Node) error {
 		return tagError(node)
 	case yamlfile.IsNull(node): // an empty Condition would make its statement unconditional
 		return fmt.Errorf("line %d: a value is missing in the policy; check the indentation of the next line", node.Line)
-	case d.document.IsFolded(node), node.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0: // a joined list would match nothing
+	case d.document.IsFolded(node): // a joined list would match nothing
 		return foldError(node)
 	case node.Kind == yaml.ScalarNode:
 		writeString(out, node.Value)

@@ -77,6 +77,8 @@ func TestReadNamesTheLineAndCause(t *testing.T) {
 		"policies: {p: {Resource: &r a\n    b}}":     "continues on the next line",
 		"policies: {p: {Resource: a" + strings.Repeat(" ", 30) + "\n    b}}": "continues on the next line",
 		"users: [{keys: [{active: }]}]":                                      "active: expected true or false",
+		"name: >-\n    shop\n    active: false":                              "continues on the next line",
+		"policies: {p: '{\"Statement\": '}":                                  "a string of valid JSON",
 		"users: app":                                                         "users: expected a list",
 		"users: [app]":                                                       "an item of users: expected a mapping",
 		"name: !Ref Shop":                                                    "YAML tags are not supported",
@@ -100,8 +102,8 @@ func TestReadNamesTheLineAndCause(t *testing.T) {
 
 func TestReadRejectsResourcesThatYAMLJoins(t *testing.T) {
 	const start = "accounts:\n- id: 111111111111\n  policies:\n    p:\n      Statement:\n        Effect: Deny\n        Action: sqs:*\n"
-	for resources, line := range map[string]int{"\n- arn:a\n  arn:b": 9, "&r\narn:a\narn:b": 8, "|\narn:a": 8, ">-\narn:a\narn:b": 8} {
-		_, err := identityfile.Read([]byte(start+"        Resource: "+strings.ReplaceAll(resources, "\n", "\n          ")), "")
+	for resources, line := range map[string]int{"\n- arn:a\n  arn:b": 9, "&r\narn:a\narn:b": 8, "|\narn:a": 8, ">-\narn:a\narn:b": 8, "!!str arn:a\narn:b": 8} {
+		_, err := identityfile.Read([]byte(start+"        Resource: "+strings.ReplaceAll(resources, "\n", "\n          ")+"\n"), "")
 		if want := fmt.Sprintf("line %d: the value continues on the next line", line); !strings.HasPrefix(fmt.Sprint(err), want) {
 			t.Errorf("%q: got %v, want %s", resources, err, want)
 		}
@@ -109,7 +111,7 @@ func TestReadRejectsResourcesThatYAMLJoins(t *testing.T) {
 }
 
 func TestReadAcceptsAWrappedTagAndAnchoredValues(t *testing.T) {
-	file, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  name: &n\n    shop\n  users:\n  - name: *n\n    tags:\n      note: long\n        text\n"), "")
+	file, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  name: &n # comment\n    shop\n  users:\n  - name: *n\n    tags:\n      note: long\n        text\n"), "")
 	if err != nil || file.Accounts[0].Users[0].Name != "shop" || file.Accounts[0].Users[0].Tags["note"] != "long text" {
 		t.Errorf("got %+v, %v", file, err)
 	}

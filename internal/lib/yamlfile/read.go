@@ -92,7 +92,7 @@ func decode(text string) (documents []*yaml.Node, err error) {
 	}
 }
 
-// IsFolded reports whether YAML has joined several lines into an unquoted value. Tools wrap long text that way, so it
+// IsFolded reports whether YAML has joined several lines into a value without quotes. Tools wrap long text that way, so it
 // causes no warning.
 func (d *Document) IsFolded(node *yaml.Node) bool {
 	return d.text.runes != nil && d.text.spansLines(node)

@@ -46,18 +46,17 @@ func (s source) after(scalar *yaml.Node) string {
 	return string(rest[:min(len(rest), 3)])
 }
 
-// spansLines reports whether YAML has joined several lines into an unquoted scalar.
+// spansLines reports whether YAML has joined several lines into a scalar without quotes. Joining leaves a space or a
+// line break, and a value that differs from the text at its position.
 func (s source) spansLines(node *yaml.Node) bool {
-	if !isUnquoted(node) {
+	if node.Kind != yaml.ScalarNode || node.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 || !strings.ContainsAny(node.Value, " \n") {
 		return false
 	}
-	rest, value := s.runes[s.offset(node):], []rune(node.Value)
-	if node.Anchor != "" {
-		for rest = rest[min(len(rest), len("&"+node.Anchor)):]; len(rest) > 0 && unicode.IsSpace(rest[0]); {
-			rest = rest[1:]
-		}
-	}
-	return !slices.Equal(rest[:min(len(rest), len(value))], value)
+	const padding = 8 // for the punctuation and spaces around an anchor and a tag, which precede the value
+	rest := s.runes[s.offset(node):]
+	rest = rest[:min(len(rest), len(node.Anchor)+len(node.Tag)+padding+len(node.Value))]
+	line, _, _ := strings.Cut(string(rest), "\n")
+	return !strings.Contains(line, node.Value)
 }
 
 // warnings finds the places in and below a node where YAML probably reads something other than what was meant.
@@ -72,7 +71,7 @@ func (s source) warnings(node *yaml.Node, depth int) (found []Problem) {
 	}
 	for i, child := range node.Content {
 		switch {
-		case node.Kind == yaml.SequenceNode && s.spansLines(child) && (node.Style&yaml.FlowStyle != 0 || strings.Contains(child.Value, " - ")):
+		case node.Kind == yaml.SequenceNode && isUnquoted(child) && s.spansLines(child) && (node.Style&yaml.FlowStyle != 0 || strings.Contains(child.Value, " - ")):
 			warn(child, "the list item at column %d continues on the next line; check the commas and the indentation, or put quotes around it")
 		case node.Style&yaml.FlowStyle == 0:
 		case node.Kind == yaml.MappingNode && i%2 == 0:
