@@ -116,6 +116,7 @@ func parseSource(t *testing.T) (files []*ast.File) {
 	var paths []string
 	for _, pattern := range []string{
 		"*/*.go", "httpapi/draft/*.go", "internal/httpapi/*api/*.go", "internal/services/*/*api/*.go", "internal/pure/jsonscan/scanner.go",
+		"internal/services/sqs/sqsdraft/*.go",
 	} {
 		matches, err := filepath.Glob("../../" + pattern)
 		if err != nil || len(matches) == 0 {

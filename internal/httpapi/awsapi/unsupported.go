@@ -66,8 +66,10 @@ func (r *Request) unsupportedService() string {
 	case isMedia(h.PeekCanonical(headerContentType), formMedia), r.HTTP.QueryArgs().Has("Action"):
 		return ""
 	}
-	shape, _, _ := bytes.Cut(target, []byte(".")) // some operations, such as those of Cognito, are never signed
-	return cmp.Or(signed, string(shape))
+	if shape, _, ok := bytes.Cut(target, []byte(".")); ok && signed == "" { // some operations, such as those of Cognito, are never signed
+		return string(shape)
+	}
+	return signed
 }
 
 // failUnsupported writes the error for a request to an unsupported service, in the protocol of that service.
@@ -86,6 +88,7 @@ func (r *Request) failUnsupported(service string) {
 	case shape == 0, isMedia(r.HTTP.Request.Header.PeekCanonical(headerContentType), jsonMediaPrefix):
 		response.Header.SetContentType(awsjson.ContentType)
 		response.Header.Set("x-amzn-ErrorType", conditions[UnknownOperation].localType)
+		response.Header.Set("x-amzn-query-error", e.Code+";"+awsquery.Party(true)) // for an SQS client with a mistyped target
 		buf = AppendJSONError(buf, e)
 	default:
 		response.Header.SetContentType(awsquery.ContentType)
