@@ -23,6 +23,7 @@ type Status struct {
 	SendsHeld []string `json:"sends_held"` // why sends are being throttled
 	Role      string
 	Term      uint64
+	Format    struct{ Current, Max uint32 } // the active state version, and the newest that the node supports
 	Groups    []struct {
 		Applied, First uint64 // applied index, and index of the first entry in the log
 		Snapshot       uint64 // index of the newest snapshot

@@ -146,10 +146,22 @@ func (c *Cluster) start(ctx context.Context) error {
 		n.SetEncrypted()
 	}
 	c.closers.push(c.Kill)
-	if err := c.Start(ctx); err != nil || o.OldBinary == "" {
+	if err := c.Start(ctx); err != nil {
+		return err
+	}
+	if err := c.mustRecover(ctx, c.awaitStateVersion); err != nil || o.OldBinary == "" {
 		return err
 	}
 	return c.leaveOldBinary(ctx)
+}
+
+// awaitStateVersion waits until a new cluster has the newest state version of its binary. If a node was slow to start,
+// the cluster bootstraps with an older version, and is ready before its leader has raised it.
+func (c *Cluster) awaitStateVersion(ctx context.Context) error {
+	return await(ctx, func() bool {
+		s, err := c.Nodes()[0].Status(ctx)
+		return err == nil && s.Format.Current == s.Format.Max
+	})
 }
 
 // MasterKeyFlags returns the flags that a command needs to read the nodes' data directories.
