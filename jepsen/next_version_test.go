@@ -40,7 +40,7 @@ var nextVersion = []struct{ file, after, insert string }{
 				m.publish(s)
 			}
 		}`},
-	{"httpapi/admin/server.go", "mux, trials := http.NewServeMux(), http.NewServeMux()", `
+	{"httpapi/admin/server.go", "mux, dryRuns := http.NewServeMux(), http.NewServeMux()", `
 		mux.HandleFunc("POST /reset-tally", func(w http.ResponseWriter, r *http.Request) {
 			if _, err := s.Node.Do(r.Context(), raftfsm.ResetTally{}); err != nil {
 				s.refuseCondition(w, err)
