@@ -75,23 +75,22 @@ func TestReadNamesTheLineAndCause(t *testing.T) {
 		"policies: {p: {Condition: }}":               "a value is missing",
 		"policies: {p: {Condition: {IpAddress: ~}}}": "a value is missing",
 		"policies: {p: {Resource: &r a\n    b}}":     "continues on the next line",
-		"policies: {p: {Resource: a" + strings.Repeat(" ", 30) + "\n    b}}": "continues on the next line",
-		"users: [{keys: [{active: }]}]":                                      "active: expected true or false",
-		"name: >-\n    shop\n    active: false":                              "continues on the next line",
-		"policies: {p: '{\"Statement\": '}":                                  "a string of valid JSON",
-		"users: app":                                                         "users: expected a list",
-		"users: [app]":                                                       "an item of users: expected a mapping",
-		"name: !Ref Shop":                                                    "YAML tags are not supported",
-		"name: [a]":                                                          "name: expected a single value",
-		"quotas: {max_rate: 1,000}":                                          "ends a value",
-		"quotas: {max_rate: many}":                                           "max_rate: expected an integer",
-		"policies: {p: {}}":                                                  `policy "p": malformed`,
-		"policies: {p: {Resource: *}}":                                       "starts with * needs quotes",
-		"users: [{name: a}, {name: A}]":                                      "defined more than once",
-		"users: [{keys: [{active: hunter2}]}]":                               "active: expected true or false",
-		"users: [{keys: [{secret:hunter2}]}]":                                "put a space after its colon",
-		"users: [{keys: [{secret_file: no}]}]":                               "key 1: open ",
-		"users: [{name: a, keys: [{id: a/b}]}]":                              "an access key ID must",
+		"users: [{keys: [{active: }]}]":              "active: expected true or false",
+		"name: >-\n    shop\n    active: false":      "continues on the next line",
+		"policies: {p: '{\"Statement\": '}":          "a string of valid JSON",
+		"users: app":                                 "users: expected a list",
+		"users: [app]":                               "an item of users: expected a mapping",
+		"name: !Ref Shop":                            "YAML tags are not supported",
+		"name: [a]":                                  "name: expected a single value",
+		"quotas: {max_rate: 1,000}":                  "ends a value",
+		"quotas: {max_rate: many}":                   "max_rate: expected an integer",
+		"policies: {p: {}}":                          `policy "p": malformed`,
+		"policies: {p: {Resource: *}}":               "starts with * needs quotes",
+		"users: [{name: a}, {name: A}]":              "defined more than once",
+		"users: [{keys: [{active: hunter2}]}]":       "active: expected true or false",
+		"users: [{keys: [{secret:hunter2}]}]":        "put a space after its colon",
+		"users: [{keys: [{secret_file: no}]}]":       "key 1: open ",
+		"users: [{name: a, keys: [{id: a/b}]}]":      "an access key ID must",
 	} {
 		_, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  "+line+"\n"), t.TempDir())
 		if got := fmt.Sprint(err); !strings.HasPrefix(got, "line 3: ") || !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
@@ -102,7 +101,7 @@ func TestReadNamesTheLineAndCause(t *testing.T) {
 
 func TestReadRejectsResourcesThatYAMLJoins(t *testing.T) {
 	const start = "accounts:\n- id: 111111111111\n  policies:\n    p:\n      Statement:\n        Effect: Deny\n        Action: sqs:*\n"
-	for resources, line := range map[string]int{"\n- arn:a\n  arn:b": 9, "&r\narn:a\narn:b": 8, "|\narn:a": 8, ">-\narn:a\narn:b": 8, "!!str arn:a\narn:b": 8} {
+	for resources, line := range map[string]int{"\n- arn:a\n  arn:b": 9, "&r\narn:a\narn:b": 8, "|\narn:a": 8, ">-\narn:a\narn:b": 8, "!!str arn:a\narn:b": 8, "arn:a" + strings.Repeat(" ", 30) + "\narn:b": 8} {
 		_, err := identityfile.Read([]byte(start+"        Resource: "+strings.ReplaceAll(resources, "\n", "\n          ")+"\n"), "")
 		if want := fmt.Sprintf("line %d: the value continues on the next line", line); !strings.HasPrefix(fmt.Sprint(err), want) {
 			t.Errorf("%q: got %v, want %s", resources, err, want)
