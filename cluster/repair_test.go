@@ -75,7 +75,9 @@ func TestFollowerWithADamagedSnapshotInstallsAnother(t *testing.T) {
 		c.fillLog(c.leader())
 		c.snapshotAll()
 		c.isolate(victim)
-		c.start(victim) // isolated, the node applies nothing and so cannot take a snapshot
+		// Scrub just after a repair check. If the two coincided, the node could repair the damage before it is observed.
+		c.configs[victim].ScrubInterval += repairCheck / 100
+		c.start(victim)
 		cellOf("snapshots/*/state.bin", "sections").apply(t, c.configs[victim].DataDir)
 		c.await("the scrub finds the damage", 2*damageScrub, func() bool { return c.list[victim].knownDamage().State })
 		c.heal()
