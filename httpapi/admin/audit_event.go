@@ -20,7 +20,7 @@ func (v *request) record(status int) {
 		return
 	}
 	v.recorded = true
-	r := v.request
+	r := v.httpRequest
 	readOnly := r.Method == http.MethodGet || r.Method == http.MethodHead
 	if v.server.Audit == nil || readOnly && !v.route.Rule.Sensitive && v.denial == nil {
 		return

@@ -16,7 +16,7 @@ func (s *Session) MayCall(action, account, name string) error {
 	if err := s.May(http.MethodPost, "/aws/"+url.PathEscape(account)); err != nil || s.caller.user == nil {
 		return err
 	}
-	return s.port.server.permitCall(s.request, s.caller, action, account, name)
+	return s.port.server.permitCall(s.httpRequest, s.caller, action, account, name)
 }
 
 // permitCall implements MayCall for a caller that is an IAM user.

@@ -48,18 +48,18 @@ func (a Access) dependsOnSetting(r *http.Request) bool {
 func (s *server) guard(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		v := &request{ResponseWriter: w, server: s, route: route, parameters: map[string]any{}}
-		v.request = r.WithContext(context.WithValue(r.Context(), requestContextKey{}, v))
+		v.httpRequest = r.WithContext(context.WithValue(r.Context(), requestContextKey{}, v))
 		if err := s.admit(v); err != nil {
 			v.refuse(err)
 			return
 		}
-		route.Handler(v, v.request)
+		route.Handler(v, v.httpRequest)
 		v.record(http.StatusOK) // in case the handler wrote no response
 	}
 }
 
 func (s *server) admit(v *request) (err error) {
-	r := v.request
+	r := v.httpRequest
 	if session, ok := r.Context().Value(sessionKey{}).(*Session); ok {
 		v.caller = session.caller
 		return session.admit(r, v.route)

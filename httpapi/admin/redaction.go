@@ -22,11 +22,11 @@ import (
 // Lists are sorted by ID, so a caller that could start a page at any ID could find the real IDs by binary search. Such
 // a caller's cursors must therefore hold aliases, and an ID that the caller supplies is never encrypted.
 type redactor struct {
-	server  *server
-	request *http.Request
-	scope   arns.Scope
-	aliases cipher.Block
-	showsID map[sns.TopicKey]bool
+	server      *server
+	httpRequest *http.Request
+	scope       arns.Scope
+	aliases     cipher.Block
+	showsID     map[sns.TopicKey]bool
 }
 
 const (
@@ -55,8 +55,8 @@ func (s *server) aliasCipher() cipher.Block {
 }
 
 func (d *redactor) may(action string, topic sns.TopicKey) bool {
-	c := callerOf(d.request)
-	return c.isOperator() || c.user != nil && d.server.permitCall(d.request, c, action, topic.Account, topic.Name) == nil
+	c := callerOf(d.httpRequest)
+	return c.isOperator() || c.user != nil && d.server.permitCall(d.httpRequest, c, action, topic.Account, topic.Name) == nil
 }
 
 // seesMessages reports whether the caller could receive the topic's messages.

@@ -13,11 +13,11 @@ import (
 // request holds the state of one admin request. It wraps the ResponseWriter to audit it and to enforce Rule.Stream.
 type request struct {
 	http.ResponseWriter
-	server  *server
-	route   adminapi.Route
-	request *http.Request
-	caller  caller
-	body    []byte // nil until readBody is called
+	server      *server
+	route       adminapi.Route
+	httpRequest *http.Request
+	caller      caller
+	body        []byte // nil until readBody is called
 
 	parameters map[string]any // request parameters to record in the audit event
 	denial     error          // why the caller was denied access
@@ -65,7 +65,7 @@ func (v *request) isStillPermitted() bool {
 	s, c := v.server, v.caller
 	switch {
 	case c.trusted:
-		return s.Access.trusts(v.request, s.Node.Settings().Access != raftfsm.PoliciesEnforce)
+		return s.Access.trusts(v.httpRequest, s.Node.Settings().Access != raftfsm.PoliciesEnforce)
 	case c.token != nil:
 		return tokenCaller(s.Node.Identities(), c.token.Hash, s.Node.Now()).token != nil
 	case c.root || c.state == s.Node.Identities():
@@ -77,7 +77,7 @@ func (v *request) isStillPermitted() bool {
 		return false
 	}
 	c.user = user
-	if s.permit(v.request, c, v.route) != nil {
+	if s.permit(v.httpRequest, c, v.route) != nil {
 		return false
 	}
 	v.caller = c

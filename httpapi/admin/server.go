@@ -267,7 +267,7 @@ func (s *server) respond(w http.ResponseWriter, v any) {
 	}
 	var body bytes.Buffer
 	s.write(&body, v)
-	if err := gzipped.Write(w, request.request, http.StatusOK, body.Bytes()); err != nil {
+	if err := gzipped.Write(w, request.httpRequest, http.StatusOK, body.Bytes()); err != nil {
 		s.Logger.Debug("admin client disconnected", "err", err)
 	}
 }

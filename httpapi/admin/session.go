@@ -22,10 +22,10 @@ type Session struct {
 	APIURL   string
 	NotReady []string // why this node's state may be stale
 
-	port    *Port
-	request *http.Request
-	caller  caller
-	doubt   error // set if the caller's token could not be confirmed with a leader
+	port        *Port
+	httpRequest *http.Request
+	caller      caller
+	doubt       error // set if the caller's token could not be confirmed with a leader
 }
 
 type sessionKey struct{}
@@ -33,7 +33,7 @@ type sessionKey struct{}
 // Enter starts a session for the holder of a sign-in ticket, or for a caller that needs no credentials. It returns a
 // *RouteError, with status 401 if the caller must sign in.
 func (p *Port) Enter(r *http.Request, ticket string) (*Session, error) {
-	s, session := p.server, &Session{port: p, request: r}
+	s, session := p.server, &Session{port: p, httpRequest: r}
 	trusted, err := s.screen(r, false)
 	switch {
 	case err != nil:
@@ -114,7 +114,7 @@ func (s *Session) run(routes http.Handler, response *reply, method, path string,
 		}
 		body = &encoded
 	}
-	r, err := http.NewRequestWithContext(s.request.Context(), method, path, body)
+	r, err := http.NewRequestWithContext(s.httpRequest.Context(), method, path, body)
 	if err != nil {
 		return &RouteError{Status: http.StatusBadRequest, Text: err.Error()}
 	}
@@ -126,8 +126,8 @@ func (s *Session) run(routes http.Handler, response *reply, method, path string,
 // adopt returns a copy of in that is bound to the session, with the browser's address for policies and the audit log.
 func (s *Session) adopt(in *http.Request) *http.Request {
 	r := in.Clone(context.WithValue(in.Context(), sessionKey{}, s))
-	r.Host, r.RemoteAddr, r.TLS = s.request.Host, s.request.RemoteAddr, s.request.TLS
-	for name, values := range s.request.Header {
+	r.Host, r.RemoteAddr, r.TLS = s.httpRequest.Host, s.httpRequest.RemoteAddr, s.httpRequest.TLS
+	for name, values := range s.httpRequest.Header {
 		if name == "User-Agent" || isForwarding(name) {
 			r.Header[name] = values
 		}
@@ -142,7 +142,7 @@ func isForwarding(header string) bool {
 // conclude audits a console action that is not a route, such as a sign-in. It returns a denial as a *RouteError.
 func (s *server) conclude(r *http.Request, name string, c caller, denial error) error {
 	response := newReply()
-	v := &request{ResponseWriter: response, server: s, route: adminapi.Route{Name: name, Rule: adminapi.Rule{Sensitive: true}}, request: r, caller: c}
+	v := &request{ResponseWriter: response, server: s, route: adminapi.Route{Name: name, Rule: adminapi.Rule{Sensitive: true}}, httpRequest: r, caller: c}
 	if denial != nil {
 		v.refuse(denial)
 	}

@@ -60,7 +60,7 @@ func alarmPage(v *request) error {
 		cloudwatchadmin.AlarmDetails
 		Row alarmRow
 	}
-	if err := v.get(alarmPath(v.request.FormValue("account"), v.request.FormValue("name")), &page.AlarmDetails); err != nil {
+	if err := v.get(alarmPath(v.httpRequest.FormValue("account"), v.httpRequest.FormValue("name")), &page.AlarmDetails); err != nil {
 		return err
 	}
 	page.Row = newAlarmRow(page.Alarm)

@@ -19,7 +19,7 @@ const busesEvery = 5 * time.Second
 type busRef struct{ Account, Name string }
 
 func (v *request) busRef() busRef {
-	return busRef{v.request.FormValue("account"), v.request.FormValue("name")}
+	return busRef{v.httpRequest.FormValue("account"), v.httpRequest.FormValue("name")}
 }
 
 // Page returns the URL of /bus, or of a page below it, for this bus. parameters alternates names and values.
@@ -152,14 +152,14 @@ func busMatchPage(v *request) error {
 		After   string
 		Problem error
 		Matches *eventsadmin.Matches
-	}{Ref: v.busRef(), After: v.request.FormValue("after")}
+	}{Ref: v.busRef(), After: v.httpRequest.FormValue("after")}
 	if page.Ref.Account == "" || page.Ref.Name == "" {
 		return errNoPage
 	}
 	if err := v.get(page.Ref.route("", nil, "limit", 1), nil); err != nil {
 		return err
 	}
-	if form := v.request.PostForm; v.request.Method == http.MethodPost {
+	if form := v.httpRequest.PostForm; v.httpRequest.Method == http.MethodPost {
 		page.Event = eventsadmin.Event{
 			Source: form.Get("source"), DetailType: form.Get("type"), Detail: typedText(form.Get("detail")), Resources: strings.Fields(form.Get("resources")),
 		}

@@ -28,7 +28,7 @@ func statusOf(err error) int {
 
 // noSuchPage handles unknown paths. A GET with a trailing slash is redirected to the path without it.
 func noSuchPage(v *request) error {
-	if path, ok := strings.CutSuffix(v.path(), "/"); ok && v.request.Method == http.MethodGet {
+	if path, ok := strings.CutSuffix(v.path(), "/"); ok && v.httpRequest.Method == http.MethodGet {
 		return v.redirect(path)
 	}
 	return errNoPage
@@ -57,11 +57,11 @@ func (v *request) queueToReturnTo(status int) string {
 func (v *request) fail(err error) {
 	refusal, ok := errors.AsType[*admin.RouteError](err)
 	if !ok {
-		v.server.Logger.Error("console page failed", "page", v.request.Pattern, "err", err)
+		v.server.Logger.Error("console page failed", "page", v.httpRequest.Pattern, "err", err)
 		refusal = &admin.RouteError{Status: http.StatusInternalServerError, Text: "the page could not be rendered; see the node's log for the cause"}
 	}
 	shown := *refusal
-	shown.OutcomeUnknown = shown.OutcomeUnknown && v.request.Method == http.MethodPost
+	shown.OutcomeUnknown = shown.OutcomeUnknown && v.httpRequest.Method == http.MethodPost
 	if v.polled() {
 		err = v.sendJSON(shown.Status, shown)
 	} else {

@@ -13,7 +13,7 @@ import (
 // findingsPage lists what the overview omits: recommendations, and the findings beyond the overview's limit.
 func findingsPage(v *request) error {
 	only, title, limit := "trouble", "Findings", admin.MaxFindings
-	if v.request.FormValue("only") == "advice" {
+	if v.httpRequest.FormValue("only") == "advice" {
 		only, title, limit = "advice", "Recommendations", 100 // lower limit, since nearly every queue may have advice
 	}
 	var found trouble.Selection

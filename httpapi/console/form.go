@@ -65,7 +65,7 @@ type resourceForm struct {
 // load fills the form with the current values, and then with what was submitted.
 func (f *resourceForm) load(v *request, current map[string]string) {
 	f.Values, f.Original = map[string]string{}, map[string]string{}
-	posted := v.request.PostForm
+	posted := v.httpRequest.PostForm
 	for _, group := range f.Groups {
 		for _, field := range group.Fields {
 			value := field.shown(cmp.Or(current[field.Name], field.Default))
@@ -151,7 +151,7 @@ func (f *resourceForm) Input(of field) formInput {
 
 // serve shows the form or, for a POST, submits it. save applies the changes and returns the path to redirect to.
 func (f *resourceForm) serve(v *request, save func(*api) (string, error)) error {
-	if v.request.Method == http.MethodPost { // only POST requests have passed the origin (CSRF) check
+	if v.httpRequest.Method == http.MethodPost { // only POST requests have passed the origin (CSRF) check
 		next, problem := f.submit(v, save)
 		if problem == nil {
 			return v.redirect(next)

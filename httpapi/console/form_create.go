@@ -48,7 +48,7 @@ func (c creation) form(v *request, groups []fieldGroup) *resourceForm {
 		Groups: append([]fieldGroup{details}, groups...), Hidden: map[string]string{"opened": strconv.FormatInt(v.session.NowMS, 10)},
 		frame: view{Title: button.Label, Section: c.section, Crumbs: []crumb{{strings.ToUpper(c.section[:1]) + c.section[1:], pathOf(c.section)}}},
 	}
-	f.load(v, map[string]string{"Account": cmp.Or(v.request.URL.Query().Get("account"), v.session.Caller.Account)})
+	f.load(v, map[string]string{"Account": cmp.Or(v.httpRequest.URL.Query().Get("account"), v.session.Caller.Account)})
 	f.Account = cmp.Or(f.value("Account"), v.session.Caller.Account)
 	return f
 }

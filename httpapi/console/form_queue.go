@@ -86,7 +86,7 @@ func createQueue(v *request) error {
 		if fifo {
 			attributes["FifoQueue"] = "true"
 		}
-		_, err = a.SQS.CreateQueue(v.request.Context(), &awssqs.CreateQueueInput{QueueName: &name, Attributes: attributes})
+		_, err = a.SQS.CreateQueue(v.httpRequest.Context(), &awssqs.CreateQueueInput{QueueName: &name, Attributes: attributes})
 		return savedPath(queueRef{f.Account, name}.Path(), "queue-created"), err
 	})
 }
@@ -128,7 +128,7 @@ func editQueue(v *request) error {
 		if len(attributes) == 0 {
 			return savedPath(q.Path(), "unchanged"), nil
 		}
-		_, err := a.SQS.SetQueueAttributes(v.request.Context(), &awssqs.SetQueueAttributesInput{QueueUrl: &q.Name, Attributes: attributes})
+		_, err := a.SQS.SetQueueAttributes(v.httpRequest.Context(), &awssqs.SetQueueAttributesInput{QueueUrl: &q.Name, Attributes: attributes})
 		return savedPath(q.Path(), "queue-updated"), err
 	})
 }

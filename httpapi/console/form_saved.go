@@ -18,7 +18,7 @@ func savedPath(resource, kind string) string { return resource + "/saved?what=" 
 // savedPage confirms that a form was saved. It reads no state, because the serving node may not have applied the change
 // yet. Like outcomePage, it displays no free text from its URL, which anyone can craft.
 func savedPage(v *request) error {
-	account, name, kind := v.request.PathValue("account"), v.request.PathValue("name"), v.request.FormValue("what")
+	account, name, kind := v.httpRequest.PathValue("account"), v.httpRequest.PathValue("name"), v.httpRequest.FormValue("what")
 	title := savedTitles[kind]
 	if title == "" || !isDigits(account) || sns.ValidateTopicName(name, sns.IsFIFO(name)) != nil { // every queue name is a valid topic name
 		return errNoPage

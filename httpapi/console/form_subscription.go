@@ -84,7 +84,7 @@ func createSubscription(v *request) error {
 		if err != nil {
 			return "", err
 		}
-		done, err := a.SNS.Subscribe(v.request.Context(), &awssns.SubscribeInput{TopicArn: &t.ARN, Protocol: &protocol, Endpoint: &endpoint, Attributes: attributes})
+		done, err := a.SNS.Subscribe(v.httpRequest.Context(), &awssns.SubscribeInput{TopicArn: &t.ARN, Protocol: &protocol, Endpoint: &endpoint, Attributes: attributes})
 		switch {
 		case err != nil:
 			return "", err
@@ -107,7 +107,7 @@ func editSubscription(v *request) error {
 		Groups: subscriptionGroups(fixedEndpointFields), frame: t.subview("", "Edit subscription", nil),
 	}
 	var current map[string]string // not read on POST: the form has all values, and a failed read would lose them
-	if v.request.Method != http.MethodPost {
+	if v.httpRequest.Method != http.MethodPost {
 		if current, err = v.subscriptionValues(t.Account, arn); err != nil {
 			return err
 		}
@@ -131,7 +131,7 @@ func editSubscription(v *request) error {
 			if value != "" { // omitting the value resets the attribute
 				input.AttributeValue = &value
 			}
-			if _, err := a.SNS.SetSubscriptionAttributes(v.request.Context(), input); err != nil {
+			if _, err := a.SNS.SetSubscriptionAttributes(v.httpRequest.Context(), input); err != nil {
 				return "", err
 			}
 			f.applied(name)
@@ -166,7 +166,7 @@ func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, 
 // subscriptionValues reads a subscription's current attributes as values for the edit form.
 func (v *request) subscriptionValues(account, arn string) (map[string]string, error) {
 	a := v.api(account)
-	got, err := a.SNS.GetSubscriptionAttributes(v.request.Context(), &awssns.GetSubscriptionAttributesInput{SubscriptionArn: &arn})
+	got, err := a.SNS.GetSubscriptionAttributes(v.httpRequest.Context(), &awssns.GetSubscriptionAttributesInput{SubscriptionArn: &arn})
 	if err != nil {
 		return nil, a.routeError(err)
 	}
@@ -199,7 +199,7 @@ func (v *request) prepareQueue(a *api, f *resourceForm, queueARN, topicARN strin
 	if !own || f.value("AllowTopic") != "true" {
 		return nil
 	}
-	allowed, err := a.PrepareQueue(v.request.Context(), name, topicARN)
+	allowed, err := a.PrepareQueue(v.httpRequest.Context(), name, topicARN)
 	if len(allowed) > 0 {
 		f.Applied = append(f.Applied, "the access policy of queue "+name)
 	}

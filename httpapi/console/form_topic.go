@@ -47,7 +47,7 @@ func createTopic(v *request) error {
 		if fifo {
 			attributes["FifoTopic"] = "true"
 		}
-		_, err = a.SNS.CreateTopic(v.request.Context(), &awssns.CreateTopicInput{Name: &name, Attributes: attributes})
+		_, err = a.SNS.CreateTopic(v.httpRequest.Context(), &awssns.CreateTopicInput{Name: &name, Attributes: attributes})
 		return savedPath(pathOf("topics", f.Account, name), "topic-created"), err
 	})
 }
@@ -81,7 +81,7 @@ func editTopic(v *request) error {
 				value = sns.DefaultPolicyIn(a.Scope, sns.TopicKey{Account: t.Account, Name: t.Name})
 			}
 			input := &awssns.SetTopicAttributesInput{TopicArn: &t.ARN, AttributeName: &name, AttributeValue: &value}
-			if _, err := a.SNS.SetTopicAttributes(v.request.Context(), input); err != nil {
+			if _, err := a.SNS.SetTopicAttributes(v.httpRequest.Context(), input); err != nil {
 				return "", err
 			}
 			f.applied(name)

@@ -14,7 +14,7 @@ func limited(p page) func(*request) error {
 		return p.serve
 	}
 	return func(v *request) error {
-		leave, err := adminhttp.Enter(v.request.Context(), adminhttp.Pages)
+		leave, err := adminhttp.Enter(v.httpRequest.Context(), adminhttp.Pages)
 		if err != nil {
 			return refusef(http.StatusServiceUnavailable, "%v", err)
 		}

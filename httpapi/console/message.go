@@ -35,7 +35,7 @@ func messagePage(v *request) error {
 	if err := v.get(q.Path(), &data.Queue); err != nil {
 		return v.explainAbsence(err, "")
 	}
-	if err := v.get(q.Path(route, v.request.PathValue("id"))+v.sequenceHint(), &data.Message); err != nil {
+	if err := v.get(q.Path(route, v.httpRequest.PathValue("id"))+v.sequenceHint(), &data.Message); err != nil {
 		return v.explainAbsence(err, data.Queue.DeadLetterQueue)
 	}
 	if withheld == nil {
@@ -52,7 +52,7 @@ func (v *request) explainAbsence(err error, deadLetterQueue string) error {
 	if statusOf(err) != http.StatusNotFound {
 		return err
 	}
-	gone := goneMessage{Ref: v.queueRef(), ID: v.request.PathValue("id"), Reason: err}
+	gone := goneMessage{Ref: v.queueRef(), ID: v.httpRequest.PathValue("id"), Reason: err}
 	var moved admin.Message
 	if deadLetterQueue != "" && v.get(parseQueueRef(deadLetterQueue).Path("metadata", gone.ID), &moved) == nil {
 		gone.Now = &moved
@@ -63,5 +63,5 @@ func (v *request) explainAbsence(err error, deadLetterQueue string) error {
 }
 
 func messageDownload(v *request) error {
-	return v.pass(v.queueRef().Path("messages", v.request.PathValue("id"), "body") + v.sequenceHint())
+	return v.pass(v.queueRef().Path("messages", v.httpRequest.PathValue("id"), "body") + v.sequenceHint())
 }

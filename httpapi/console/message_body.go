@@ -68,7 +68,7 @@ func (v *request) body(m admin.Message) bodyView {
 	if m.BodyBase64 {
 		data, _ = base64.StdEncoding.DecodeString(m.Body) // cannot fail: the admin route encoded it
 	}
-	query := v.request.URL.Query()
+	query := v.httpRequest.URL.Query()
 	b := bodyView{Damage: m.Error, Raw: query.Has("raw"), Base64: base64.StdEncoding.EncodeToString(data), Page: at(""), Download: at("/body")}
 	key, opened, decoded := "", "&decode=", 0
 	for choice := range strings.SplitSeq(query.Get("decode")+".", ".") {
@@ -76,7 +76,7 @@ func (v *request) body(m admin.Message) bodyView {
 		if b.Raw {
 			l.Body = bodies.Raw(data)
 		} else {
-			l.Body = bodies.Decode(v.request.Context(), data)
+			l.Body = bodies.Decode(v.httpRequest.Context(), data)
 		}
 		decodePath := b.Page + opened
 		if decoded += len(l.Content); len(b.Layers)+1 == maxLayers || decoded > maxDecoded {
@@ -158,7 +158,7 @@ func offloadedOf(b *bodies.Body, attributes []admin.MessageAttribute) *offloaded
 // decodedFile serves the content of the innermost layer as a download that browsers do not interpret.
 func decodedFile(v *request) error {
 	var m admin.Message
-	if err := v.get(v.queueRef().Path("messages", v.request.PathValue("id"))+v.sequenceHint(), &m); err != nil {
+	if err := v.get(v.queueRef().Path("messages", v.httpRequest.PathValue("id"))+v.sequenceHint(), &m); err != nil {
 		return err
 	}
 	b := v.body(m)

@@ -29,7 +29,7 @@ type sendInput struct {
 func messageCommand(v *request) error {
 	q := v.queueRef()
 	var m admin.Message
-	if err := v.get(q.Path("messages", v.request.PathValue("id"))+v.sequenceHint(), &m); err != nil {
+	if err := v.get(q.Path("messages", v.httpRequest.PathValue("id"))+v.sequenceHint(), &m); err != nil {
 		return err
 	}
 	if m.Error != "" || m.BodyBase64 {

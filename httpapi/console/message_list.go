@@ -38,7 +38,7 @@ func (v *request) listMessages(q queueRef, queue *admin.QueueDetails) messageLis
 	parameters := query.With("text", "", "contains", query["text"], "state", state, "limit", messagesPerPage, "preview", previewLength)
 	list.Problem = v.get(q.Path(route)+parameters, &list.MessagePage)
 	if list.Scanned != nil {
-		earlier, _ := strconv.Atoi(v.request.FormValue("seen")) // 0 in the first step
+		earlier, _ := strconv.Atoi(v.httpRequest.FormValue("seen")) // 0 in the first step
 		counts := map[string]int{"any": backlog(&queue.Queue), "visible": queue.Visible, "inflight": queue.InFlight, "delayed": queue.Delayed}
 		list.Seen = earlier + *list.Scanned
 		list.Of = max(list.Seen, counts[state])

@@ -36,7 +36,7 @@ func (v *request) redirectToOutcome(o outcome) error {
 
 // outcomePage shows the result of a change. It displays no free text from its URL, which anyone can craft.
 func outcomePage(v *request) error {
-	r := v.request
+	r := v.httpRequest
 	o := outcome{Kind: r.FormValue("what"), Index: r.FormValue("index"), MessageID: r.FormValue("id")}
 	o.Count, _ = strconv.Atoi(r.FormValue("count")) // some kinds of outcome have no count
 	q, title := v.queueRef(), outcomeTitles[o.Kind]

@@ -32,7 +32,7 @@ func parkedPage(v *request) error {
 }
 
 func submitPark(v *request) error {
-	park := admin.Park{Group: strings.TrimSpace(v.request.PostFormValue("group"))}
+	park := admin.Park{Group: strings.TrimSpace(v.httpRequest.PostFormValue("group"))}
 	index, err := v.write(http.MethodPost, v.queueRef().Path("park"), park, nil)
 	if err != nil {
 		return err
@@ -54,8 +54,8 @@ func unparkPage(v *request) error {
 		return err
 	}
 	form := unparkForm{confirmation: c}
-	if v.request.URL.Query().Has("head") {
-		if form.Head, err = v.parkedMessage(v.request.FormValue("head")); err != nil {
+	if v.httpRequest.URL.Query().Has("head") {
+		if form.Head, err = v.parkedMessage(v.httpRequest.FormValue("head")); err != nil {
 			return err
 		}
 	}
@@ -79,7 +79,7 @@ func (v *request) parkedMessage(text string) (*admin.Message, error) {
 }
 
 func submitUnpark(v *request) error {
-	form := v.request.PostForm
+	form := v.httpRequest.PostForm
 	if form.Has("all") {
 		return v.unparkAll()
 	}
@@ -95,7 +95,7 @@ func submitUnpark(v *request) error {
 func (v *request) unparkAll() error {
 	done := outcome{Kind: "unparked"}
 	for args := (admin.Unpark{All: true}); ; {
-		v.request.PostForm.Set("after", args.After) // gives each step its own idempotency key
+		v.httpRequest.PostForm.Set("after", args.After) // gives each step its own idempotency key
 		var step admin.Unparked
 		index, err := v.write(http.MethodPost, v.queueRef().Path("unpark"), args, &step)
 		if err != nil && done.Count > 0 { // report partial progress; the usual error page says that nothing changed

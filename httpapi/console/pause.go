@@ -43,7 +43,7 @@ func resumePage(v *request) error {
 
 func submitPause(v *request) error {
 	var pause admin.Pause
-	if v.request.PostFormValue("seconds") != "" {
+	if v.httpRequest.PostFormValue("seconds") != "" {
 		seconds, err := v.positiveField("seconds")
 		if err != nil {
 			return err

@@ -36,9 +36,9 @@ func dryRunPage(v *request) error {
 		return err
 	}
 	p := publishView{shownTopic: topic, DryRun: true}
-	if v.request.Method == http.MethodPost {
+	if v.httpRequest.Method == http.MethodPost {
 		var message admin.Publication
-		if message, p.Problem = publicationOf(v.request.PostForm); p.Problem == nil {
+		if message, p.Problem = publicationOf(v.httpRequest.PostForm); p.Problem == nil {
 			p.Problem = v.ask(topic.Path+"/match"+topic.Query.With(), message, &p.Matches)
 		}
 	}
@@ -51,9 +51,9 @@ func publishOne(v *request) error {
 		return err
 	}
 	var done admin.Published
-	message, err := publicationOf(v.request.PostForm)
+	message, err := publicationOf(v.httpRequest.PostForm)
 	if err == nil {
-		_, err = v.call(http.MethodPost, topic.Path+"/messages?key="+formKey(v.request.PostForm), message, &done)
+		_, err = v.call(http.MethodPost, topic.Path+"/messages?key="+formKey(v.httpRequest.PostForm), message, &done)
 	}
 	if err != nil {
 		return v.renderPublish(publishView{shownTopic: topic, Problem: err})
@@ -70,7 +70,7 @@ func (v *request) renderPublish(p publishView) error {
 	if p.DryRun {
 		title = "Dry run"
 	}
-	p.Form, p.Key = v.request.PostForm, rand.Text()
+	p.Form, p.Key = v.httpRequest.PostForm, rand.Text()
 	page := p.subview("publish.html", title, p)
 	page.Status = status
 	return v.render(page)
@@ -78,8 +78,8 @@ func (v *request) renderPublish(p publishView) error {
 
 // published parses the result that publishOne put in the URL. It accepts no free text, as anyone can craft a link.
 func (v *request) published() *admin.Published {
-	id := v.request.FormValue("published")
-	index, err := strconv.ParseUint(v.request.FormValue("index"), 10, 64)
+	id := v.httpRequest.FormValue("published")
+	index, err := strconv.ParseUint(v.httpRequest.FormValue("index"), 10, 64)
 	if _, isID := admin.ParseMessageID(id); !isID || err != nil {
 		return nil
 	}

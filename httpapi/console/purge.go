@@ -42,7 +42,7 @@ func (w wipe) show(v *request, problem error) error {
 }
 
 func (w wipe) submit(v *request) error {
-	if strings.TrimSpace(v.request.PostFormValue("name")) != v.request.PathValue("name") {
+	if strings.TrimSpace(v.httpRequest.PostFormValue("name")) != v.httpRequest.PathValue("name") {
 		return w.show(v, refusef(http.StatusBadRequest, "the name you entered does not match the queue name"))
 	}
 	index, err := v.write(http.MethodDelete, v.queueRef().Path(w.below...), nil, nil)

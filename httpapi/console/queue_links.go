@@ -15,7 +15,7 @@ func parseQueueRef(text string) queueRef {
 }
 
 func (v *request) queueRef() queueRef {
-	return queueRef{v.request.PathValue("account"), v.request.PathValue("name")}
+	return queueRef{v.httpRequest.PathValue("account"), v.httpRequest.PathValue("name")}
 }
 
 func (q queueRef) String() string { return q.Account + "/" + q.Name }

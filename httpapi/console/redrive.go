@@ -46,7 +46,7 @@ func submitRedrive(v *request) error {
 	if err := cmp.Or(rateErr, limitErr); err != nil {
 		return err
 	}
-	if v.request.PostForm.Has("one") {
+	if v.httpRequest.PostForm.Has("one") {
 		limit = 1
 	}
 	index, err := v.write(http.MethodPost, v.queueRef().Path("redrive"), admin.Redrive{Rate: perSecond, Limit: uint64(limit)}, nil)
@@ -58,7 +58,7 @@ func submitRedrive(v *request) error {
 
 // positiveField parses a form field as a positive integer. It rejects 0, which the route would treat as unlimited.
 func (v *request) positiveField(name string) (int, error) {
-	text := v.request.PostFormValue(name)
+	text := v.httpRequest.PostFormValue(name)
 	n, err := strconv.Atoi(strings.TrimSpace(text))
 	if err != nil || n < 1 {
 		return 0, refusef(http.StatusBadRequest, "%s must be a whole number of at least 1, not %.40q", name, text)

@@ -18,10 +18,10 @@ const maxForm = 4 << 20
 
 // request is one HTTP request from a browser.
 type request struct {
-	server  *server
-	w       http.ResponseWriter
-	request *http.Request
-	session *admin.Session // nil until the request is authenticated
+	server      *server
+	w           http.ResponseWriter
+	httpRequest *http.Request
+	session     *admin.Session // nil until the request is authenticated
 }
 
 var errReadOnly = refusef(http.StatusForbidden, "the console is read-only (--console read)")
@@ -52,7 +52,7 @@ func (v *request) call(method, path string, in, out any) (http.Header, error) {
 		path = evenIfStale(path)
 	case v.server.Mode != Full:
 		return nil, errReadOnly
-	case v.request.Method != http.MethodPost:
+	case v.httpRequest.Method != http.MethodPost:
 		return nil, refusef(http.StatusMethodNotAllowed, "changes require a POST request")
 	}
 	return v.session.Call(method, path, in, out)
@@ -78,17 +78,17 @@ func (v *request) pass(path string) error { return v.session.Stream(v.w, evenIfS
 func evenIfStale(path string) string { return withParameter(path, "stale=true") }
 
 // polled reports whether the request is a poll from the page's script, which wants live values in JSON, not HTML.
-func (v *request) polled() bool { return v.request.Header.Get("Accept") == "application/json" }
+func (v *request) polled() bool { return v.httpRequest.Header.Get("Accept") == "application/json" }
 
 // path returns the escaped request path without the /console prefix.
-func (v *request) path() string { return strings.TrimPrefix(v.request.URL.EscapedPath(), prefix) }
+func (v *request) path() string { return strings.TrimPrefix(v.httpRequest.URL.EscapedPath(), prefix) }
 
 // depth returns how many directory levels the page is below the console's root.
 func (v *request) depth() int { return strings.Count(v.path(), "/") - 1 }
 
 // adminArgument returns the URL of the admin port, quoted for a shell.
 func (v *request) adminArgument() string {
-	return trouble.CommandLine(v.server.Port.Approach(v.request).AdminURL)
+	return trouble.CommandLine(v.server.Port.Approach(v.httpRequest).AdminURL)
 }
 
 // redirect sends a relative redirect to a console page. http.Redirect would make the location absolute.
@@ -100,7 +100,7 @@ func (v *request) redirect(path string) error {
 
 func (v *request) parseForm(limit int64) error {
 	const form = "application/x-www-form-urlencoded"
-	r := v.request
+	r := v.httpRequest
 	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind != form {
 		return refusef(http.StatusUnsupportedMediaType, "the Content-Type must be %s", form)
 	}

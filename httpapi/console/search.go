@@ -19,7 +19,7 @@ type searchResult struct {
 }
 
 func searchPage(v *request) error {
-	result := searchResult{Text: strings.Trim(v.request.FormValue("q"), " \t\r\n\ufeff\"'`,")} // strip characters left over from copying out of JSON or a log
+	result := searchResult{Text: strings.Trim(v.httpRequest.FormValue("q"), " \t\r\n\ufeff\"'`,")} // strip characters left over from copying out of JSON or a log
 	if result.Text == "" {
 		return v.redirect("/queues")
 	}
@@ -27,7 +27,7 @@ func searchPage(v *request) error {
 		return v.redirect(path)
 	}
 	_, result.IsMessageID = admin.ParseMessageID(result.Text)
-	if in := parseQueueRef(v.request.FormValue("in")); result.IsMessageID && in.Name != "" {
+	if in := parseQueueRef(v.httpRequest.FormValue("in")); result.IsMessageID && in.Name != "" {
 		return v.redirect(in.Path("messages", result.Text))
 	}
 	if err := v.searchNames(&result); err != nil { // even for a message ID, since a name may contain a UUID

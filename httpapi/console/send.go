@@ -23,11 +23,11 @@ func (v *request) showSend(problem error) error {
 		return err
 	}
 	c.Problem = problem
-	return v.renderWrite("send.html", "Send message", sendForm{c, sqs.IsFIFO(c.Queue.Name), v.request.PostForm}, problem)
+	return v.renderWrite("send.html", "Send message", sendForm{c, sqs.IsFIFO(c.Queue.Name), v.httpRequest.PostForm}, problem)
 }
 
 func submitSend(v *request) error {
-	form := v.request.PostForm
+	form := v.httpRequest.PostForm
 	attributes, err := typedAttributes(form.Get("attributes"))
 	if err != nil {
 		return v.showSend(err)

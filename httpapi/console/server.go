@@ -81,7 +81,7 @@ func (s *server) handle(pattern string, serve func(*request) error) {
 		if r.Method != http.MethodPost {
 			r.Body = http.NoBody // FormValue would parse a multipart body, whatever the method
 		}
-		v := &request{server: s, w: w, request: r}
+		v := &request{server: s, w: w, httpRequest: r}
 		if err := serve(v); err != nil {
 			v.fail(err)
 		}

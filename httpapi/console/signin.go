@@ -24,9 +24,9 @@ const (
 // signedIn wraps a page's handler with authentication.
 func signedIn(serve func(*request) error) func(*request) error {
 	return func(v *request) (err error) {
-		v.session, err = v.server.Port.Enter(v.request, v.ticket())
+		v.session, err = v.server.Port.Enter(v.httpRequest, v.ticket())
 		here, reloaded := v.here()
-		posted := v.request.Method == http.MethodPost
+		posted := v.httpRequest.Method == http.MethodPost
 		stranger := statusOf(err) == http.StatusUnauthorized && !posted && !v.polled()
 		switch {
 		case stranger && v.ticket() == "" && !reloaded:
@@ -48,7 +48,7 @@ func signedIn(serve func(*request) error) func(*request) error {
 
 // here returns the page's path and query without reloadMark, and reports whether reloadMark was present.
 func (v *request) here() (path string, reloaded bool) {
-	query, reloaded := strings.CutSuffix("&"+v.request.URL.RawQuery, "&"+reloadMark)
+	query, reloaded := strings.CutSuffix("&"+v.httpRequest.URL.RawQuery, "&"+reloadMark)
 	if query = strings.TrimPrefix(query, "&"); query == "" {
 		return v.path(), reloaded
 	}
@@ -64,7 +64,7 @@ func (v *request) reload(path string) error {
 
 // cookie builds the session cookie. Its name includes the cluster ID, because cookies are not scoped by port.
 func (v *request) cookie(ticket string, maxAge int) *http.Cookie {
-	approach := v.server.Port.Approach(v.request)
+	approach := v.server.Port.Approach(v.httpRequest)
 	name := fmt.Sprintf("holdfast-%.8s", approach.ClusterID)
 	if approach.TLS {
 		name = "__Host-" + name
@@ -73,7 +73,7 @@ func (v *request) cookie(ticket string, maxAge int) *http.Cookie {
 }
 
 func (v *request) ticket() string {
-	if cookie, err := v.request.Cookie(v.cookie("", 0).Name); err == nil {
+	if cookie, err := v.httpRequest.Cookie(v.cookie("", 0).Name); err == nil {
 		return cookie.Value
 	}
 	return ""
@@ -87,10 +87,10 @@ type signInForm struct {
 }
 
 func signInPage(v *request) error {
-	if code := v.request.FormValue("code"); code != "" && v.request.Method == http.MethodGet {
+	if code := v.httpRequest.FormValue("code"); code != "" && v.httpRequest.Method == http.MethodGet {
 		return v.redeem(code)
 	}
-	_, err := v.server.Port.Enter(v.request, "")
+	_, err := v.server.Port.Enter(v.httpRequest, "")
 	switch statusOf(err) {
 	case http.StatusOK: // authentication is not required
 		return v.redirect(v.afterSignIn())
@@ -103,9 +103,9 @@ func signInPage(v *request) error {
 // redeem signs in with the code in a link from `holdfast console`. A code is valid only on the node that issued it, so
 // behind a load balancer the browser is redirected, on a new connection each time, until it reaches that node.
 func (v *request) redeem(code string) error {
-	ticket, err := v.server.Port.Redeem(v.request, code)
+	ticket, err := v.server.Port.Redeem(v.httpRequest, code)
 	if errors.Is(err, admin.ErrOtherNode) {
-		if hop, _ := strconv.Atoi(v.request.FormValue("hop")); hop < maxHops {
+		if hop, _ := strconv.Atoi(v.httpRequest.FormValue("hop")); hop < maxHops {
 			v.w.Header().Set("Connection", "close")
 			return v.redirect("/sign-in?" + url.Values{"code": {code}, "next": {v.afterSignIn()}, "hop": {strconv.Itoa(hop + 1)}}.Encode())
 		}
@@ -118,8 +118,8 @@ func signIn(v *request) error {
 	if err := v.parseForm(maxSignInForm); err != nil {
 		return err
 	}
-	form := v.request.PostForm
-	return v.finishSignIn(v.server.Port.SignIn(v.request, strings.TrimSpace(form.Get("key")), strings.TrimSpace(form.Get("secret"))))
+	form := v.httpRequest.PostForm
+	return v.finishSignIn(v.server.Port.SignIn(v.httpRequest, strings.TrimSpace(form.Get("key")), strings.TrimSpace(form.Get("secret"))))
 }
 
 func (v *request) finishSignIn(ticket string, err error) error {
@@ -132,7 +132,7 @@ func (v *request) finishSignIn(ticket string, err error) error {
 
 func (v *request) showSignIn(problem error) error {
 	form := signInForm{
-		Next: v.afterSignIn(), KeyID: v.request.PostForm.Get("key"), Private: v.server.Port.Approach(v.request).Private, Admin: v.adminArgument(),
+		Next: v.afterSignIn(), KeyID: v.httpRequest.PostForm.Get("key"), Private: v.server.Port.Approach(v.httpRequest).Private, Admin: v.adminArgument(),
 	}
 	if problem != nil {
 		form.Problem = problem.Error()
@@ -142,7 +142,7 @@ func (v *request) showSignIn(problem error) error {
 
 // afterSignIn returns the page to open after sign-in: ?next= if it is within the console, and otherwise the overview.
 func (v *request) afterSignIn() string {
-	u, err := url.Parse(v.request.FormValue("next"))
+	u, err := url.Parse(v.httpRequest.FormValue("next"))
 	if err != nil || u.Host != "" || !strings.HasPrefix(u.Path, "/") || slices.Contains(strings.Split(u.Path, "/"), "..") {
 		return "/"
 	}
@@ -152,7 +152,7 @@ func (v *request) afterSignIn() string {
 // signOut clears the session cookie. It does not validate the ticket, so it works without a leader. It still checks the
 // origin, so another site cannot trigger it.
 func signOut(v *request) error {
-	if _, err := v.server.Port.Enter(v.request, ""); err != nil && statusOf(err) != http.StatusUnauthorized {
+	if _, err := v.server.Port.Enter(v.httpRequest, ""); err != nil && statusOf(err) != http.StatusUnauthorized {
 		return err
 	}
 	http.SetCookie(v.w, v.cookie("", -1))

@@ -46,7 +46,7 @@ func newAsset(name, contentType string, files ...string) asset {
 // staticFile serves an asset. A request with a different content hash is served too, but not cached: during an upgrade,
 // a load balancer may have fetched the page from a node that runs another release.
 func staticFile(v *request) error {
-	_, name, _ := strings.Cut(v.request.PathValue("file"), "-")
+	_, name, _ := strings.Cut(v.httpRequest.PathValue("file"), "-")
 	a, ok := assets()[name]
 	if !ok {
 		return noSuchPage(v)

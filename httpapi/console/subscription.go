@@ -24,10 +24,10 @@ func (s subscriptionRef) Path(page string) string {
 // subscription returns the subscription named in the URL and loads its topic.
 func (v *request) subscription() (shownTopic, subscriptionRef, error) {
 	t, err := v.topic()
-	if err == nil && !admin.IsSubscriptionARN(t.ARN+":"+v.request.PathValue("id")) {
+	if err == nil && !admin.IsSubscriptionARN(t.ARN+":"+v.httpRequest.PathValue("id")) {
 		err = errNoPage
 	}
-	return t, subscriptionRef{t.Account, t.Name, v.request.PathValue("id")}, err
+	return t, subscriptionRef{t.Account, t.Name, v.httpRequest.PathValue("id")}, err
 }
 
 // ActionsOf returns the buttons in a subscription's row.

@@ -29,14 +29,14 @@ func subscriptionRedrivePage(v *request) error {
 	}
 	r := &subscriptionRedrive{ARN: t.ARN + ":" + sub.ID, TopicPath: t.Path, Rate: strconv.Itoa(redriveRate), MaxRate: admin.MaxRedriveRate}
 	route := pathOf("subscriptions", r.ARN, "redrive")
-	if v.request.Method == http.MethodPost {
+	if v.httpRequest.Method == http.MethodPost {
 		if r.Problem = v.startSubscriptionRedrive(route); r.Problem == nil {
 			return v.redirect(sub.Path("redrive"))
 		}
 		if statusOf(r.Problem) >= http.StatusInternalServerError {
 			return r.Problem
 		}
-		r.Rate = v.request.PostFormValue("rate")
+		r.Rate = v.httpRequest.PostFormValue("rate")
 	}
 	if err := v.get(route, &r.Progress); err != nil {
 		return err

@@ -72,7 +72,7 @@ type tickedRow struct {
 }
 
 func (c tickedChange) page(v *request) error {
-	ticks, err := parseTicks(v.request.URL.Query()["message"])
+	ticks, err := parseTicks(v.httpRequest.URL.Query()["message"])
 	if err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func (c tickedChange) look(v *request, list string, t tick) (tickedRow, error) {
 // submit changes the messages one by one. The first change is conditional on all the messages that the page showed, so
 // submitting an outdated page changes nothing.
 func (c tickedChange) submit(v *request) error {
-	ticks, err := parseTicks(v.request.PostForm["message"])
+	ticks, err := parseTicks(v.httpRequest.PostForm["message"])
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func (c tickedChange) submit(v *request) error {
 	for i, t := range ticks {
 		sequence := strconv.FormatUint(t.Sequence, 10)
 		conditions := url.Values{"sequence": {sequence}}
-		for _, seen := range v.request.PostForm["seen"] {
+		for _, seen := range v.httpRequest.PostForm["seen"] {
 			if i == 0 || strings.HasPrefix(seen, sequence+":") {
 				conditions.Add("seen", seen)
 			}

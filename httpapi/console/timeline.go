@@ -12,7 +12,7 @@ type timeline struct{ admin.Trace }
 // timelinePage shows a message's trace. Tracing reads the whole log, so this page is never polled or redirected to.
 func timelinePage(v *request) error {
 	var data timeline
-	if err := v.get(pathOf("messages", v.request.PathValue("id"), "trace"), &data.Trace); err != nil {
+	if err := v.get(pathOf("messages", v.httpRequest.PathValue("id"), "trace"), &data.Trace); err != nil {
 		return err
 	}
 	return v.render(view{Template: "timeline.html", Title: "Timeline", Section: "queues", Crumbs: []crumb{{"Queues", "/queues"}}, Data: &data})

@@ -41,7 +41,7 @@ type topicView struct {
 
 // topic reads the topic that the URL names.
 func (v *request) topic() (t shownTopic, err error) {
-	t.Path, t.Query = pathOf("topics", v.request.PathValue("account"), v.request.PathValue("name")), v.viewQuery("after")
+	t.Path, t.Query = pathOf("topics", v.httpRequest.PathValue("account"), v.httpRequest.PathValue("name")), v.viewQuery("after")
 	t.PublishDenied = v.may(http.MethodPost, t.Path+"/messages")
 	err = v.get(t.Path, &t.TopicDetails)
 	return t, err

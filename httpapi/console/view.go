@@ -126,7 +126,7 @@ func (v *request) sendJSON(status int, value any) error {
 
 func (v *request) send(status int, contentType string, body []byte) {
 	v.w.Header().Set("Content-Type", contentType)
-	if err := gzipped.Write(v.w, v.request, status, body); err != nil {
+	if err := gzipped.Write(v.w, v.httpRequest, status, body); err != nil {
 		v.server.Logger.Debug("browser disconnected", "err", err)
 	}
 }

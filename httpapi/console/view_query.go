@@ -13,7 +13,7 @@ type viewQuery map[string]string
 func (v *request) viewQuery(names ...string) viewQuery {
 	query := viewQuery{}
 	for _, name := range names {
-		query[name] = strings.TrimSpace(v.request.FormValue(name))
+		query[name] = strings.TrimSpace(v.httpRequest.FormValue(name))
 	}
 	return query
 }

@@ -29,7 +29,7 @@ func (v *request) prepare(method, route string) (confirmation, error) {
 	if err := v.get(v.queueRef().Path(), &c.Queue); err != nil {
 		return c, err
 	}
-	if seen := v.request.FormValue("incarnation"); seen != "" && seen != strconv.FormatUint(c.Queue.Incarnation, 10) {
+	if seen := v.httpRequest.FormValue("incarnation"); seen != "" && seen != strconv.FormatUint(c.Queue.Incarnation, 10) {
 		return c, refusef(http.StatusConflict, "the queue was deleted and recreated after this page was loaded")
 	}
 	return c, nil
@@ -48,7 +48,7 @@ func formKey(form url.Values) string { return fmt.Sprintf("%x", sha256.Sum256([]
 
 // write calls a route with the form's idempotency key and preconditions, and returns the index of its log entry.
 func (v *request) write(method, route string, in, out any) (index string, err error) {
-	form := v.request.PostForm
+	form := v.httpRequest.PostForm
 	conditions := url.Values{"key": {formKey(form)}, "incarnation": {form.Get("incarnation")}}
 	header, err := v.call(method, withParameter(route, conditions.Encode()), in, out)
 	return header.Get(admin.IndexHeader), err
