@@ -158,3 +158,24 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyValuesOnSeveralLinesAreFolded(t *testing.T) {
+	for text, want := range map[string]bool{
+		"a: x y":                   false,
+		"a: &anchor !!str x y":     false,
+		"a: &anchor\n  x y":        false,
+		"a: >- # comment\n  x y\n": false,
+		"a: x\n  y":                true,
+		"a: &anchor x\n  y # x y":  true,
+		"a: >- # x y\n  x\n  y\n":  true,
+		"a: >\n  x\n":              true,
+	} {
+		document, problem := Read([]byte(text))
+		if problem != nil {
+			t.Fatalf("%q: %v", text, problem)
+		}
+		if got := document.IsFolded(document.Root.Content[1]); got != want {
+			t.Errorf("%q: got %v, want %v", text, got, want)
+		}
+	}
+}

@@ -52,11 +52,31 @@ func (s source) spansLines(node *yaml.Node) bool {
 	if node.Kind != yaml.ScalarNode || node.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 || !strings.ContainsAny(node.Value, " \n") {
 		return false
 	}
-	const padding = 8 // for the punctuation and spaces around an anchor and a tag, which precede the value
-	rest := s.runes[s.offset(node):]
-	rest = rest[:min(len(rest), len(node.Anchor)+len(node.Tag)+padding+len(node.Value))]
-	line, _, _ := strings.Cut(string(rest), "\n")
-	return !strings.Contains(line, node.Value)
+	value, rest := []rune(node.Value), s.runes[s.offset(node):]
+	for len(rest) < len(value) || !slices.Equal(rest[:len(value)], value) {
+		n := lengthOfPreamble(rest)
+		if n == 0 {
+			return true
+		}
+		rest = rest[n:]
+	}
+	return strings.Contains(node.Value, "\n")
+}
+
+// lengthOfPreamble returns the length of the space, comment, anchor, tag or block header at the start of text, or 0.
+// These can stand between the position of a node and its value.
+func lengthOfPreamble(text []rune) int {
+	var end int
+	switch {
+	case len(text) == 0:
+	case unicode.IsSpace(text[0]):
+		end = 1
+	case text[0] == '#':
+		end = slices.Index(text, '\n')
+	case strings.ContainsRune("&!>|", text[0]):
+		end = slices.IndexFunc(text, unicode.IsSpace)
+	}
+	return max(end, 0)
 }
 
 // warnings finds the places in and below a node where YAML probably reads something other than what was meant.
