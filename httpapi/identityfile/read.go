@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -62,7 +63,8 @@ func Parse(text []byte) (*File, error) {
 	return f, err
 }
 
-// fetchSecret replaces SecretFile or SecretEnv by Secret.
+// fetchSecret replaces SecretFile or SecretEnv by Secret. Its errors do not repeat a name that refers to nothing,
+// because that may be the secret itself, typed into the wrong field.
 func (k *Key) fetchSecret(directory string) (err error) {
 	path, variable := k.SecretFile, k.SecretEnv
 	k.SecretFile, k.SecretEnv = "", ""
@@ -72,12 +74,15 @@ func (k *Key) fetchSecret(directory string) (err error) {
 		err = errors.New("set only one of secret, secret_file and secret_env")
 	case variable != "":
 		if k.Secret = strings.TrimSpace(os.Getenv(variable)); k.Secret == "" {
-			err = fmt.Errorf("environment variable %q is not set or is empty", variable)
+			err = errors.New("the environment variable that secret_env names is not set or is empty")
 		}
 	case filepath.IsAbs(path):
 		k.Secret, err = ReadSecret(path)
 	default:
 		k.Secret, err = ReadSecret(filepath.Join(directory, path))
+	}
+	if failure, ok := errors.AsType[*fs.PathError](err); ok {
+		return fmt.Errorf("cannot read secret_file (a relative path starts in %s): %w", directory, failure.Err)
 	}
 	return err
 }

@@ -89,7 +89,7 @@ func TestReadNamesTheLineAndCause(t *testing.T) {
 		"users: [{name: a}, {name: A}]":              "defined more than once",
 		"users: [{keys: [{active: hunter2}]}]":       "active: expected true or false",
 		"users: [{keys: [{secret:hunter2}]}]":        "put a space after its colon",
-		"users: [{keys: [{secret_file: no}]}]":       "key 1: open ",
+		"users: [{keys: [{secret_file: no}]}]":       "key 1: cannot read secret_file",
 		"users: [{name: a, keys: [{id: a/b}]}]":      "an access key ID must",
 	} {
 		_, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  "+line+"\n"), t.TempDir())
@@ -113,5 +113,14 @@ func TestReadAcceptsAWrappedTagAndAnchoredValues(t *testing.T) {
 	file, err := identityfile.Read([]byte("accounts:\n- id: 111111111111\n  name: &n # comment\n    shop\n  users:\n  - name: *n\n    tags:\n      note: long\n        text\n"), "")
 	if err != nil || file.Accounts[0].Users[0].Name != "shop" || file.Accounts[0].Users[0].Tags["note"] != "long text" {
 		t.Errorf("got %+v, %v", file, err)
+	}
+}
+
+func TestSecretInTheWrongFieldIsNotPrinted(t *testing.T) {
+	for _, field := range []string{"secret_env", "secret_file"} {
+		text := `accounts: [{id: "000000000012", users: [{name: a, keys: [{id: k, ` + field + `: hunter2}]}]}]`
+		if _, err := identityfile.Read([]byte(text), t.TempDir()); err == nil || strings.Contains(err.Error(), "hunter2") || !strings.Contains(err.Error(), field) {
+			t.Errorf("got %v, want an error that names %s and not its value", err, field)
+		}
 	}
 }

@@ -52,7 +52,7 @@ func TestIdentitiesAtStart(t *testing.T) {
 	const text = `{"accounts":[{"id":"111111111111","users":[
 {"name":"ann","attach":["AdministratorAccess"],"keys":[{"id":"ann","secret_file":"secret"}]}]}]}`
 	clitest.WriteFile(t, file, text)
-	checkSaid(t, command(t, cmdutil.ExitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--identities", file), "secret: no such file")
+	checkSaid(t, command(t, cmdutil.ExitUsage, "serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--identities", file), "cannot read secret_file")
 	if _, err := os.Stat(data); err == nil {
 		t.Error("a start that was refused has made the data directory")
 	}
