@@ -112,7 +112,8 @@ func (m *member) send(key sigv4.Credentials, service, method, path, body, want s
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
 	testenv.Must(m.t, err)
-	if got := fmt.Sprintf("%d %s %s", response.StatusCode, response.Header.Get("x-amzn-ErrorType"), text); !regexp.MustCompile(want).MatchString(got) {
+	code := cmp.Or(response.Header.Get("x-amzn-query-error"), response.Header.Get("x-amzn-ErrorType")) // as boto3 chooses
+	if got := fmt.Sprintf("%d %s %s", response.StatusCode, code, text); !regexp.MustCompile(want).MatchString(got) {
 		m.t.Errorf("%s %s %.200s: got %.600s, want a match of %s", method, path, body, got, want)
 	}
 	_ = json.Unmarshal(text, &document) // not every response is JSON

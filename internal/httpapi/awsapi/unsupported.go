@@ -88,7 +88,11 @@ func (r *Request) failUnsupported(service string) {
 	case shape == 0, isMedia(r.HTTP.Request.Header.PeekCanonical(headerContentType), jsonMediaPrefix):
 		response.Header.SetContentType(awsjson.ContentType)
 		response.Header.Set("x-amzn-ErrorType", conditions[UnknownOperation].localType)
-		response.Header.Set("x-amzn-query-error", e.Code+";"+awsquery.Party(true)) // for an SQS client with a mistyped target
+		// The request may be from an SQS client with a mistyped target. Other clients must not get this header, because
+		// boto3 prefers it to the error type.
+		if len(r.credential) == 0 || len(r.HTTP.Request.Header.Peek("x-amzn-query-mode")) > 0 {
+			response.Header.Set("x-amzn-query-error", e.Code+";"+awsquery.Party(true))
+		}
 		buf = AppendJSONError(buf, e)
 	default:
 		response.Header.SetContentType(awsquery.ContentType)
