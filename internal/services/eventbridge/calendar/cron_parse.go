@@ -192,8 +192,8 @@ func (p *cronParser) value(f field, text string) int {
 		return f.min + i
 	}
 	n, err := strconv.ParseUint(text, 10, 16)
-	if limit := cmp.Or(f.limit, f.max); err != nil || int(n) < f.min || int(n) > limit {
-		p.err = cmp.Or(p.err, fmt.Errorf("the %s must be from %d to %d, not %q", f.name, f.min, limit, text))
+	if err != nil || int(n) < f.min || int(n) > cmp.Or(f.limit, f.max) {
+		p.err = cmp.Or(p.err, fmt.Errorf("the %s must be from %d to %d, not %q", f.name, f.min, f.max, text))
 		return f.min
 	}
 	p.lenient = p.lenient || int(n) > f.max
