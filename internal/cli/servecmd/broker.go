@@ -22,7 +22,6 @@ import (
 	"holdfast.internal/httpapi"
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/audit"
-	webconsole "holdfast.internal/httpapi/console"
 	"holdfast.internal/httpapi/history"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/services"
@@ -134,7 +133,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 		return err
 	}
 	b.peers = config.PeerCredentials
-	if webconsole.Mode(f.Console) != webconsole.Off {
+	if f.hasConsole() {
 		config.Console = b.adminTLS.advertised(b.adminPort.Addr())
 	}
 	config.Seed.SNSURL, config.APIURL = b.apiURL(), b.apiURLAt(peerHost(&config))
@@ -155,7 +154,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	if b.resources != nil {
 		api.Resources = b.resources.health
 	}
-	if webconsole.Mode(f.Console) != webconsole.Off {
+	if f.hasConsole() {
 		api.ConsoleURL = b.consoleURLAt
 	}
 	if b.api, err = all.NewAPI(b.node, api); err != nil {
@@ -172,7 +171,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 		APIURL:  b.apiURLAt,
 		Access:  b.adminAccess(f),
 		RootKey: f.rootKey, NeverOpen: f.neverOpen(),
-		NoConsole: webconsole.Mode(f.Console) == webconsole.Off,
+		NoConsole: !f.hasConsole(),
 	})
 	b.admin = b.newAdminServer(f, port)
 	return nil

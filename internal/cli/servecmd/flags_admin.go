@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
+	webconsole "holdfast.internal/httpapi/console"
 )
 
 // adminFlags configure access to the admin port.
@@ -18,6 +19,8 @@ type adminFlags struct {
 	AdminTLSKey  string   `name:"admin-tls-key" type:"path" placeholder:"FILE" help:"Private key for --admin-tls-cert."`
 	Console      string   `enum:"off,read,full" default:"full" placeholder:"off|read|full" help:"Mode of the web console on the admin port: off, read (read-only) or full (default: ${default})."`
 }
+
+func (f *adminFlags) hasConsole() bool { return f.Console != string(webconsole.Off) }
 
 func (f *adminFlags) checkAdmin() error {
 	if (f.AdminTLSCert == "") != (f.AdminTLSKey == "") {

@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -16,9 +17,11 @@ func Check(r *awsapi.Request, t target.Spec) error {
 	switch d := target.ParseDestination(t.ARN); {
 	case t.Universal.HasDeduplicationID:
 	case d.Kind == target.Queue && sqs.IsFIFO(d.Name):
-		return checkDeduplication(r, queueKey(d))
+		return requireDeduplication(r, sqs.GetQueueAttributes{Queue: queueKey(d)},
+			invalid("A FIFO queue as a target requires content-based deduplication. Set ContentBasedDeduplication on %s.", d.Name))
 	case d.Kind == target.Topic && sns.IsFIFO(d.Name):
-		return checkTopicDeduplication(r, sns.TopicKey{Account: d.Account, Name: d.Name})
+		return requireDeduplication(r, sns.GetTopicAttributes{Topic: sns.TopicKey{Account: d.Account, Name: d.Name}},
+			invalid("A FIFO topic requires MessageDeduplicationId in Target.Input, or ContentBasedDeduplication on %s.", d.Name))
 	}
 	return nil
 }
@@ -27,30 +30,24 @@ func queueKey(d target.Destination) sqs.QueueKey {
 	return sqs.QueueKey{Account: d.Account, Name: d.Name}
 }
 
-func checkDeduplication(r *awsapi.Request, queue sqs.QueueKey) error {
-	found, err := r.Inspect(sqs.GetQueueAttributes{Queue: queue})
-	if _, unavailable := errors.AsType[*sqs.Error](err); unavailable {
+// requireDeduplication returns rejection if a query finds a queue or topic without content-based deduplication.
+func requireDeduplication(r *awsapi.Request, query raftfsm.Command, rejection error) error {
+	found, err := r.Inspect(query)
+	if _, unavailable := errors.AsType[awsapi.ServiceError](err); unavailable {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if !slices.Contains(found.Result.(sqs.GetQueueAttributesResult).Attributes, sqs.Attribute{Name: "ContentBasedDeduplication", Value: "true"}) {
-		return invalid("A FIFO queue as a target requires content-based deduplication. Set ContentBasedDeduplication on %s.", queue.Name)
+	enabled := false
+	switch result := found.Result.(type) {
+	case sqs.GetQueueAttributesResult:
+		enabled = slices.Contains(result.Attributes, sqs.Attribute{Name: "ContentBasedDeduplication", Value: "true"})
+	case sns.GetTopicAttributesResult:
+		enabled = slices.Contains(result.Attributes, sns.Attribute{Name: sns.ContentBasedDeduplication, Value: "true"})
 	}
-	return nil
-}
-
-func checkTopicDeduplication(r *awsapi.Request, topic sns.TopicKey) error {
-	found, err := r.Inspect(sns.GetTopicAttributes{Topic: topic})
-	if _, unavailable := errors.AsType[*sns.Error](err); unavailable {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	if !slices.Contains(found.Result.(sns.GetTopicAttributesResult).Attributes, sns.Attribute{Name: sns.ContentBasedDeduplication, Value: "true"}) {
-		return invalid("A FIFO topic requires MessageDeduplicationId in Target.Input, or ContentBasedDeduplication on %s.", topic.Name)
+	if !enabled {
+		return rejection
 	}
 	return nil
 }
