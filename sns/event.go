@@ -7,7 +7,7 @@ type Event struct {
 	Subscription  SubscriptionID
 	Outcome       Outcome         // why the copy did not reach its endpoint
 	DeadLettering Outcome         // for DeliveryFailed, why the dead-letter queue rejected the copy; 0 if there is no such queue
-	Jobs          int             // number dropped, for JobsDropped, TopicDamaged, BusMissing and BusFull
+	Jobs          int             // number dropped, for JobsDropped, TopicDamaged and BusMissing
 	Status        *DeliveryStatus // set for StatusLogged, which uses no other field
 	SourceARN     string          // ARN of the rule or schedule, if a delivery to its target failed, was deduplicated or was dropped
 }
@@ -39,8 +39,6 @@ const (
 	ReplaySkipped
 	// BusMissing means that events were dropped because their bus does not exist. Jobs counts them.
 	BusMissing
-	// BusFull means that a bus had no capacity for the events of a service, which cannot retry them. Jobs counts them.
-	BusFull
 )
 
 // sourceARN returns the value for Event.SourceARN, which is empty unless the subscription is a target.

@@ -87,7 +87,7 @@ func (f *fanOut) followsOlderEvent(sub *subscription) bool {
 
 // waitsWith reports whether an event waits for the same target as another one, which may be nil.
 func (f *fanOut) waitsWith(other *fanOut) bool {
-	return other != nil && f.waitsFor != 0 && f.waitsFor == other.waitsFor && f.forwarded == other.forwarded
+	return other != nil && f.waitsFor != 0 && f.waitsFor == other.waitsFor && f.forwarded == other.forwarded && f.urgent == other.urgent
 }
 
 // finishOldest runs one round of a turn in state versions before boundsVersion, where only the oldest forwarded event

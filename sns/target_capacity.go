@@ -11,19 +11,30 @@ import (
 
 // admitEvents returns an error if a bus must reject the events of c.
 func (s *State) admitEvents(at *Moment, t *topic, c *PublishEvents) *Error {
-	if c.Admission == target.FromClient {
+	switch {
+	case c.Admission != target.Urgent:
 		return s.checkEvents(at, t, c.Events, false)
-	}
-	backlogged := s.isBacklogged(at, t, len(c.Events), sizeOfEvents(c.Events))
-	if backlogged && s.isCongested(t) || c.Admission == target.Deferred && (backlogged || s.hasTooManyJobs(at, t)) {
+	case s.isBacklogged(at, t, len(c.Events), sizeOfEvents(c.Events)) && s.isCongested(t):
 		return throttled()
 	}
-	// Events that would wait get only half of the backlog, so that they cannot block the events of clients. One command
-	// can emit many events, so this check stops when the entry's steps are used up.
-	if len(t.fanOuts) >= maxUnfinished/2 && s.left > 0 {
-		return s.checkTargets(at, t, c.Events, false)
-	}
 	return nil
+}
+
+// matchesAnyTarget reports whether a target of the bus matches one of the events. Past maxCheckSteps it assumes so.
+func (s *State) matchesAnyTarget(at *Moment, t *topic, events []EventEntry) bool {
+	for i := range events {
+		event := &target.Event{JSON: events[i].JSON, IngestedAt: at.Now}
+		for sub := range t.receivers.All {
+			if sub.target().transient {
+				continue
+			}
+			match := at.Owner.Match(t.ref(sub), event)
+			if s.spendOnCheck(1 + match.Steps); match.Matched || match.Invalid || s.checkSteps > maxCheckSteps {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func sizeOfEvents(events []EventEntry) (size int) {

@@ -24,6 +24,7 @@ type targetBody struct {
 	// redriven marks a redriven dead letter. It bypasses FIFO deduplication, because dead letters with equal text that
 	// failed hours apart now arrive together.
 	redriven bool
+	urgent   bool // the copy stays exempt from storage quotas in a destination topic or bus
 	messageOptions
 }
 
@@ -166,6 +167,7 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 	}
 	f := sequencedRecordOf(at, &m, signatureVersion, sequence)
 	f.size, f.fromTarget = b.size(), at.Version >= boundsVersion
+	f.urgent = b.urgent && !IsFIFO(dest.key.Name) // overtaking would break a FIFO topic's order
 	s.publishNested(at, dest, f, left)
 	return Delivered
 }
@@ -179,7 +181,7 @@ func (s *State) forwardToBus(at *Moment, t *topic, sub *subscription, b *targetB
 		return destinationGone
 	}
 	f := recordOf(at, &Message{ID: b.id, TopicARN: dest.key.Name, Text: b.text, TraceHeader: b.trace}, 0)
-	f.forwarded = t.isBus()
+	f.forwarded, f.urgent = t.isBus(), b.urgent
 	s.publishNested(at, dest, f, left)
 	return Delivered
 }

@@ -2,7 +2,7 @@ package sns
 
 import "holdfast.internal/internal/pure/target"
 
-// PublishEvents puts up to ten events on the internal topic of a bus. As in AWS, it succeeds if the
+// PublishEvents puts events on the internal topic of a bus. As in AWS, it succeeds if the
 // bus does not exist, and the events are dropped.
 type PublishEvents struct {
 	Topic  TopicKey
@@ -28,8 +28,8 @@ func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 		return Done{}, nil
 	}
 	if err := s.admitEvents(&at, t, &c); err != nil {
-		if c.Admission != target.FromClient {
-			s.addEvent(Event{Kind: BusFull, Topic: c.Topic, Jobs: len(c.Events)})
+		if c.Admission != target.FromClient && !s.matchesAnyTarget(&at, t, c.Events) {
+			return Done{}, nil // a full bus must not block a change that no rule is interested in
 		}
 		return nil, err
 	}
@@ -38,7 +38,9 @@ func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 		left, kept = 0, s.left
 	}
 	for _, e := range c.Events {
-		s.accept(&at, t, recordOf(&at, &Message{ID: e.ID, TopicARN: t.key.Name, Text: e.JSON, TraceHeader: e.TraceHeader}, 0), &left)
+		f := recordOf(&at, &Message{ID: e.ID, TopicARN: t.key.Name, Text: e.JSON, TraceHeader: e.TraceHeader}, 0)
+		f.urgent = c.Admission == target.Urgent
+		s.accept(&at, t, f, &left)
 	}
 	s.left = left + kept
 	return Done{}, nil
@@ -63,7 +65,7 @@ func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool)
 			done = false
 			break
 		}
-		full := f.followsOlderEvent(sub) || s.mustWait(at, t, sub.target(), f.forwarded)
+		full := f.followsOlderEvent(sub) || s.mustWait(f.limitsAt(at), t, sub.target(), f.forwarded)
 		if full && (f.waitsFor == sub.number || at.Version < boundsVersion) {
 			done = false
 			break
@@ -95,20 +97,20 @@ func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, e
 		spend(left, match.Steps)
 	}
 	matched := match.Matched || match.Invalid
+	f.matched = f.matched || matched
 	if matched && full {
 		spend(left, len(match.Body)/bytesPerStep)
 		t.noteFullTarget(at, sub.id)
 		return false
 	}
 	if f.cursor, f.waitsFor = sub.number, 0; matched {
-		f.matched = true
 		s.deliverMatch(at, t, sub, f, &match, left)
 	}
 	return true
 }
 
 func (s *State) deliverMatch(at *Moment, t *topic, sub *subscription, f *fanOut, match *target.Match, left *int) {
-	b := targetBody{id: f.stored.Message.ID, text: f.stored.Message.Text, trace: f.stored.Message.TraceHeader, shared: f}
+	b := targetBody{id: f.stored.Message.ID, text: f.stored.Message.Text, trace: f.stored.Message.TraceHeader, shared: f, urgent: f.urgent}
 	if why := failureOf(match); why != 0 {
 		spend(left, len(match.Body)/bytesPerStep)
 		s.failBody(at, t, sub, &b, why, left)

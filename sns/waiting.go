@@ -91,6 +91,16 @@ func (s *State) mustWait(at *Moment, t *topic, state *targetState, forwarded boo
 	return false
 }
 
+// limitsAt returns the Moment with which to decide whether f must wait. For an urgent fan-out, no quota is exceeded.
+func (f *fanOut) limitsAt(at *Moment) *Moment {
+	if !f.urgent {
+		return at
+	}
+	exempt := *at
+	exempt.Excess = nil
+	return &exempt
+}
+
 // holdsTooManyCopies reports whether dest's account has reached maxForwardedBytes. The limit is doubled if dest itself
 // holds no fan-outs started by targets, so that another destination's backlog does not block it.
 func (s *State) holdsTooManyCopies(at *Moment, dest *topic) bool {

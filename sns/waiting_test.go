@@ -297,3 +297,36 @@ func TestOneWaitingBusDoesNotStopForwardingToAnother(t *testing.T) {
 	b.settle()
 	b.wantTexts("free", "e")
 }
+
+func TestUrgentEventAndItsCopiesDoNotWaitForQuotas(t *testing.T) {
+	for _, limited := range []string{"", "q"} {
+		for _, destination := range []string{toQueue("q"), toTopic("topic"), toBus("second")} {
+			b := newBuses(t)
+			b.subscribe("topic", "q")
+			b.put("first", targetOf("A", destination))
+			b.put("second", targetOf("B", toQueue("q")))
+			b.quotas = map[string]int{limited: -overshoot}
+			urgent := eventsFor("first", "1", "2", "3")
+			urgent.Admission = target.Urgent
+			b.must(urgent)
+			b.settle()
+			if got := len(b.texts("q")); got != 3 {
+				t.Errorf("quota of %q, target %s: got %d messages, want 3", limited, destination, got)
+			}
+		}
+	}
+}
+
+func TestEventDroppedWithItsTargetIsNotUnmatched(t *testing.T) {
+	b := newBuses(t)
+	full := targetOf("A", toQueue("full"))
+	b.put("bus", full)
+	b.quotas = map[string]int{"full": -overshoot}
+	b.must(eventsFor("bus", "1"))
+	b.must(sns.RemoveTarget{Topic: busKey("bus"), ID: full.ID})
+	b.now = b.now.Add(time.Second)
+	b.settle()
+	if s := b.stats("bus"); s.Unmatched != 0 || b.state.StoredBy(account) != 0 {
+		t.Errorf("got %+v, want no unmatched event and nothing stored", s)
+	}
+}

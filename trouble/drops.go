@@ -44,11 +44,6 @@ var dropRules = map[loss.Cause]struct {
 		noSuchBus, AccountSubject,
 		"PutEvents named an event bus that does not exist. The leader's log has the name. Create the bus, or correct EventBusName.",
 	},
-	loss.BusFull: {
-		alarmEventDropped, TopicSubject,
-		"alarms emitted them while the bus had too many unfinished events or pending deliveries. " +
-			"Consume the messages of full targets, or remove those targets.",
-	},
 }
 
 // targetDropTexts overrides the texts in dropRules when the subject is an event bus or schedule group.

@@ -97,7 +97,6 @@ const (
 	deliveriesDeduplicated
 	smsNotSent
 	noSuchBus
-	alarmEventDropped
 	deadLetterQueueGone
 	quotaNear
 	paused
@@ -165,7 +164,6 @@ var kinds = [...]rule{
 	deliveriesDeduplicated: {"deliveries-deduplicated", Warning},
 	smsNotSent:             {"sms-not-sent", Warning},
 	noSuchBus:              {"no-such-bus", Warning},
-	alarmEventDropped:      {"alarm-event-dropped", Warning},
 	deadLetterQueueGone:    {"dead-letter-queue-gone", Warning},
 	quotaNear:              {"storage-quota-near", Warning},
 	paused:                 {"paused", Warning},

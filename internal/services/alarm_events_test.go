@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -126,37 +127,104 @@ func TestAlarmConfigurationChangesReachTheDefaultBus(t *testing.T) {
 	})
 }
 
-func TestAlarmEventsWaitForAFullTargetAndReportWhatTheBusRejects(t *testing.T) {
+// putAlarms creates alarms named a0, a1 and so on, which change their state at their first evaluation.
+func (n *denyNode) putAlarms(count int) {
+	n.T.Helper()
+	for i := range count {
+		n.cloudWatch("PutMetricAlarm", fmt.Sprintf(`{"AlarmName":"a%d","Namespace":"N","MetricName":"M","Statistic":"Sum","Period":60,`+
+			`"EvaluationPeriods":1,"Threshold":1,"ComparisonOperator":"GreaterThanThreshold","TreatMissingData":"breaching"}`, i))
+	}
+}
+
+func TestAlarmCallsAreThrottledWhileTheTargetOfTheirEventIsFull(t *testing.T) {
 	runDenyNode(t, "queue at its quota", raftfsm.StateVersion, func(n *denyNode) {
 		n.routeAlarmEvents("Configuration Change")
-		n.Expect(`PATCH /accounts/`+account+` {"max_queue_messages":1}`, "^200 ")
-		var names []string
-		for i := range 50 {
-			names = append(names, fmt.Sprintf(`"a%d"`, i))
-			n.cloudWatch("PutMetricAlarm", `{"AlarmName":`+names[i]+`,"Namespace":"N","MetricName":"M","Statistic":"Sum","Period":60,`+
-				`"EvaluationPeriods":1,"Threshold":1,"ComparisonOperator":"GreaterThanThreshold"}`)
+		n.Expect(`PATCH /accounts/`+account+` {"max_queue_messages":2}`, "^200 ")
+		n.putAlarms(2)
+		time.Sleep(10 * time.Minute)
+		before := n.cloudWatch("DescribeAlarms", "{}") + n.cloudWatch("DescribeAlarmHistory", "{}")
+		const names = `{"AlarmNames":["a0","a1","a0"]}`
+		for action, body := range map[string]string{
+			"DisableAlarmActions": names, "DeleteAlarms": names,
+			"PutMetricAlarm": `{` + alarmMembers + `"Namespace":"N","MetricName":"M","Statistic":"Sum","Period":60,"Threshold":1}`,
+		} {
+			_, err := n.callCloudWatch(action, body)
+			if got := fmt.Sprint(err); !strings.Contains(got, "ThrottlingException") || !strings.Contains(got, "default event bus") {
+				n.T.Errorf("%s: got %s, want throttling that names the bus", action, got)
+			}
 		}
-		for i := range 30 {
-			time.Sleep(time.Second)
-			n.expectReported("!alarm-event-dropped")
-			n.cloudWatch([]string{"Disable", "Enable"}[i%2]+"AlarmActions", `{"AlarmNames":[`+strings.Join(names, ",")+`]}`)
-		}
-		n.Expect("GET /buses", `"unfinished":500,"put":1501,`)
-		out, err := n.Events.PutEvents(n.T.Context(), &eventbridge.PutEventsInput{
-			Entries: []eventtypes.PutEventsRequestEntry{{Source: new("shop"), DetailType: new("order"), Detail: new("{}")}},
-		})
-		if err != nil || out.FailedEntryCount > 0 {
-			n.T.Errorf("an event for no full target: got %+v and %v", out, err)
-		}
-		n.expectReported("alarm-event-dropped")
-		n.Expect("GET /status", `"bus-full":49\b`)
-		if history := n.cloudWatch("DescribeAlarmHistory", `{"AlarmName":"a49"}`); !strings.Contains(history, "Failed to send an event to the default event bus") {
-			n.T.Errorf("got the history %s, want the dropped event", history)
+		if after := n.cloudWatch("DescribeAlarms", "{}") + n.cloudWatch("DescribeAlarmHistory", "{}"); after != before {
+			n.T.Errorf("throttled calls changed\n%s\nto\n%s", before, after)
 		}
 		n.Expect(`PATCH /accounts/`+account+` {"max_queue_messages":0}`, "^200 ")
-		time.Sleep(settleTime)
-		if got := n.messages(spareQueue); got != 1501 {
-			n.T.Errorf("got %d events, want all 1501 that the bus accepted", got)
+		n.cloudWatch("DeleteAlarms", names)
+		if got := n.takeEvents(); len(got) != 4 {
+			n.T.Errorf("got %q, want two creations and two deletions", got)
+		}
+	})
+	runDenyNode(t, "account at its quota, and no rule matches", raftfsm.StateVersion, func(n *denyNode) {
+		n.routeAlarmEvents("State Change")
+		n.Expect(`PATCH /accounts/`+account+` {"max_messages":1}`, "^200 ")
+		n.send()
+		n.putAlarms(1)
+		if _, err := n.callCloudWatch("SetAlarmState", `{"AlarmName":"a0","StateValue":"OK","StateReason":"r"}`); !strings.Contains(fmt.Sprint(err), "Throttling") {
+			n.T.Errorf("a change that a rule matches: got %v, want throttling", err)
+		}
+		n.cloudWatch("DeleteAlarms", `{"AlarmNames":["a0"]}`)
+	})
+}
+
+// routeFiringAlarms creates a queue that is far beyond its quota, and sends it the events of alarms that enter ALARM.
+// It returns the queue's ARN and its number of messages.
+func (n *denyNode) routeFiringAlarms(queue string) (arn string, stored int) {
+	ctx, arn := n.T.Context(), strings.Replace(spareQueue, "spare", queue, 1)
+	create, t := awssqs.CreateQueueInput{QueueName: &queue}, eventtypes.Target{Id: new("t"), Arn: &arn}
+	if strings.HasSuffix(queue, ".fifo") {
+		create.Attributes = map[string]string{"FifoQueue": "true", "ContentBasedDeduplication": "true"}
+		t.SqsParameters = &eventtypes.SqsParameters{MessageGroupId: new("g")}
+	}
+	n.Must(n.SQS.CreateQueue(ctx, &create))
+	n.setPolicy(arn, "")
+	for ; stored < 1010; stored++ {
+		n.Must(n.SQS.SendMessage(ctx, &awssqs.SendMessageInput{QueueUrl: &queue, MessageBody: new(strconv.Itoa(stored)), MessageGroupId: new("g")}))
+	}
+	const pattern = `{"detail-type":["CloudWatch Alarm State Change"],"detail":{"state":{"value":["ALARM"]}}}`
+	n.Must(n.Events.PutRule(ctx, &eventbridge.PutRuleInput{Name: new("r"), EventPattern: new(pattern)}))
+	n.Must(n.Events.PutTargets(ctx, &eventbridge.PutTargetsInput{Rule: new("r"), Targets: []eventtypes.Target{t}}))
+	n.Expect(`PATCH /accounts/`+account+` {"max_queue_messages":1}`, "^200 ")
+	return arn, stored
+}
+
+func TestEvaluatedAlarmEventsAreNeverDropped(t *testing.T) {
+	runDenyNode(t, "they ignore a quota", raftfsm.StateVersion, func(n *denyNode) {
+		arn, stored := n.routeFiringAlarms("full")
+		n.putAlarms(5)
+		time.Sleep(10 * time.Minute)
+		if got := n.messages(arn) - stored; got != 5 {
+			n.T.Errorf("got %d events, want 5", got)
+		}
+	})
+	runDenyNode(t, "alarms wait for a congested bus", raftfsm.StateVersion, func(n *denyNode) {
+		const alarms, rounds, backlog = 670, 3, 2000
+		arn, stored := n.routeFiringAlarms("full.fifo")
+		n.putAlarm(`"Threshold":1,"TreatMissingData":"ignore"`)
+		n.setAlarmState("ALARM") // this event waits for the quota, and later ones may not overtake it
+		n.putAlarms(alarms)
+		for range rounds - 1 {
+			time.Sleep(3 * time.Minute)
+			for i := range alarms {
+				n.cloudWatch("SetAlarmState", fmt.Sprintf(`{"AlarmName":"a%d","StateValue":"OK","StateReason":"r"}`, i))
+			}
+		}
+		time.Sleep(3 * time.Minute)
+		const events = 1 + rounds*alarms
+		if got := strings.Count(n.cloudWatch("DescribeAlarms", `{"StateValue":"OK"}`), `"AlarmName"`); got != events-backlog {
+			n.T.Errorf("%d alarms kept their state, want %d", got, events-backlog)
+		}
+		n.Expect(`PATCH /accounts/`+account+` {"max_queue_messages":0}`, "^200 ")
+		time.Sleep(3 * time.Minute)
+		if got := n.messages(arn) - stored; got != events {
+			n.T.Errorf("got %d events, want %d", got, events)
 		}
 	})
 }

@@ -513,11 +513,15 @@ func (n *denyNode) lambda(method, path, body string) error {
 
 func (n *denyNode) cloudWatch(action, body string) string {
 	n.T.Helper()
-	response, err := n.request(http.MethodPost, "/", body, http.Header{
-		"Content-Type": {"application/x-amz-json-1.0"}, "X-Amz-Target": {"GraniteServiceVersion20100801." + action},
-	})
+	response, err := n.callCloudWatch(action, body)
 	n.Must(nil, err)
 	return response
+}
+
+func (n *denyNode) callCloudWatch(action, body string) (string, error) {
+	return n.request(http.MethodPost, "/", body, http.Header{
+		"Content-Type": {"application/x-amz-json-1.0"}, "X-Amz-Target": {"GraniteServiceVersion20100801." + action},
+	})
 }
 
 // request sends a raw HTTP request, for services whose SDK is not a dependency of this module.

@@ -49,7 +49,7 @@ func logUndelivered(log *slog.Logger, e sns.Event) {
 	case sns.DeliveryFailed:
 		log.Error("messages for a subscription were lost: it has no dead-letter queue that accepts them",
 			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterFailure(e))
-	case sns.StatusLogged, sns.ReplaySkipped, sns.BusMissing, sns.BusFull: // logged elsewhere
+	case sns.StatusLogged, sns.ReplaySkipped, sns.BusMissing: // statusLog, the replay worker and missingBuses log these
 	}
 }
 

@@ -35,8 +35,6 @@ func logUndeliveredTarget(log *slog.Logger, e sns.Event, service, name string) {
 	switch e.Kind {
 	case sns.JobsDropped:
 		log.Warn("pending deliveries were dropped with their target")
-	case sns.BusFull:
-		log.Warn("events of alarms were dropped: the bus has no capacity for them")
 	case sns.TopicDamaged:
 		log.Error("pending deliveries to targets were lost after an internal error")
 	case sns.CopyDeduplicated:

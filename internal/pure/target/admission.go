@@ -1,16 +1,17 @@
 package target
 
-// Admission is how a bus accepts events. A service cannot retry the events that it emits, so they are accepted despite
-// storage quotas and full targets, and wait there like any other accepted event, until the bus's backlog is half full.
+// Admission says who puts events on a bus, which decides when the bus rejects them and when it delivers them.
 type Admission uint8
 
 // The kinds of admission.
 const (
-	// FromClient events are rejected if a target that they match is full.
+	// FromClient events are rejected if the bus, its account or a target that they match is full.
 	FromClient Admission = iota
-	// Deferred events come from a service, and only ticks deliver them. Ticks stop under backpressure, so a command
-	// that is exempt from backpressure can add no more than one bus's backlog.
+	// Deferred events describe a change that a client requested from a service. They are rejected like a client's
+	// events, and only ticks deliver them. Ticks stop under backpressure, so a command that is exempt from
+	// backpressure can add no more than one bus's backlog.
 	Deferred
-	// Urgent events come from a service, are delivered at once, and may double the bus's backlog.
+	// Urgent events come from a service itself, at a bounded rate. They are exempt from storage quotas, and are
+	// rejected only at twice the bus's limit on unfinished fan-outs.
 	Urgent
 )

@@ -3,7 +3,7 @@ package loss
 // Cause is why a message or a delivery was dropped. The numbers are stored, and never change.
 type Cause uint8
 
-// The causes. The first two concern queues, NoSuchBus accounts, and the others topics.
+// The causes. The first two concern queues, the last one accounts, and the others topics.
 const (
 	Expired       Cause = iota // the retention period ended
 	DamagedBody                // no member can read the body
@@ -14,7 +14,6 @@ const (
 	Unsubscribed               // the subscription or topic was deleted while the delivery was pending
 	SMSNotSent                 // Holdfast does not send SMS messages
 	NoSuchBus                  // PutEvents named an event bus that does not exist
-	BusFull                    // the default bus had no capacity for the event of an alarm
 
 	causeCount
 )
@@ -22,7 +21,7 @@ const (
 var causeNames = [causeCount]string{
 	Expired: "expired", DamagedBody: "damaged-body", Undeliverable: "undeliverable", DamagedTopic: "damaged-topic",
 	ReplaySkipped: "replay-skipped", Deduplicated: "deduplicated", Unsubscribed: "unsubscribed", SMSNotSent: "sms-not-sent",
-	NoSuchBus: "no-such-bus", BusFull: "bus-full",
+	NoSuchBus: "no-such-bus",
 }
 
 // String returns the name used in metrics and in GET /status.

@@ -46,8 +46,6 @@ func dropsOf(e sns.Event) (cause Cause, count int) {
 		return Unsubscribed, e.Jobs
 	case sns.BusMissing:
 		return NoSuchBus, e.Jobs
-	case sns.BusFull:
-		return BusFull, e.Jobs
 	case sns.TextLogged:
 		return SMSNotSent, 1
 	case sns.DeliveryRedriven, sns.ConfirmationFailed, sns.StatusLogged, sns.PublishWithheld: // these events drop no message

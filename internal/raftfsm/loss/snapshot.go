@@ -9,9 +9,7 @@ import (
 // and so needs a new state version.
 func LedgerFields(f *fields.Walk, l Ledger) Ledger {
 	for c := range l.totals {
-		if Cause(c) != BusFull || f.Since(busFullVersion) {
-			l.totals[c] = f.U64(l.totals[c])
-		}
+		l.totals[c] = f.U64(l.totals[c])
 	}
 	l.prunedAt = fields.Time(f, l.prunedAt)
 	records := fields.List(f, l.sorted(), maxRecords, recordFields)

@@ -1,6 +1,7 @@
 package cloudwatch
 
 import (
+	"cmp"
 	"slices"
 
 	"holdfast.internal/internal/pure/semantics"
@@ -47,6 +48,7 @@ const (
 	TooManyAlarms = "TooManyAlarms"
 	TooManyTags   = "TooManyTags"
 	TooManySeries = "TooManySeries"
+	BusFull       = "BusFull" // the default bus has no capacity for the event about the change
 	Internal      = "Internal"
 )
 
@@ -56,56 +58,76 @@ func (e *Error) Error() string { return "cloudwatch: " + e.Code }
 func (e *Error) ErrorCode() string { return e.Code }
 
 func (s *State) put(e fsm.Entry, c PutAlarm) error {
-	honorsDeny, events := !semantics.PredatesDeny(e.Version()), s.emitter(e, target.Deferred)
-	if old := s.find(c.Key); old != nil {
-		a := *old
-		a.HonorsDeny = honorsDeny
-		events.configured(old, s.configure(e, a, c.Config, Updated))
-		return nil
-	}
+	old := s.find(c.Key)
 	a := Alarm{Key: c.Key, Tags: fsm.MergeTags(nil, c.Tags, nil), Status: Status{Value: StateInsufficientData, Reason: c.Reason}, StateUpdated: e.Now()}
-	a.HonorsDeny = honorsDeny
 	switch {
+	case old != nil:
+		a = *old
 	case len(a.Tags) > MaxTags:
 		return &Error{Code: TooManyTags}
 	case share.Limit(MaxAlarms).Free(e.Version(), s.alarmUsage(), c.Account) == 0:
 		return &Error{Code: TooManyAlarms}
 	}
-	events.configured(nil, s.configure(e, a, c.Config, Created))
-	return nil
+	a.HonorsDeny = !semantics.PredatesDeny(e.Version())
+	return s.reconfigure(e, []change{{old, s.withConfig(e, a, c.Config)}})
 }
 
-func (s *State) configure(e fsm.Entry, a Alarm, config Config, event Event) *Alarm {
+// withConfig returns the next revision of an alarm, which is not stored yet.
+func (s *State) withConfig(e fsm.Entry, a Alarm, config Config) *Alarm {
 	a.Config, a.ConfigUpdated, a.Revision = config, e.Now(), s.nextRevision()
-	s.store(&a)
-	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: event})
 	return &a
 }
 
-func (s *State) delete(e fsm.Entry, c DeleteAlarms) {
-	events := s.emitter(e, target.Deferred)
-	for _, name := range c.Names {
-		key := Key{c.Account, name}
-		if i, found := s.search(key); found {
-			e.Invalidate(key.ResourceID())
-			a := s.alarms[i]
-			s.countAlarm(a, -1)
-			s.alarms = slices.Delete(s.alarms, i, i+1)
-			s.history.add(e.Version(), HistoryItem{Key: key, Time: e.Now(), Event: Deleted})
-			events.configurationChanged("delete", nil, a)
-		}
+func (s *State) delete(e fsm.Entry, c DeleteAlarms) error {
+	var changes []change
+	for _, a := range s.named(c.Account, c.Names) {
+		changes = append(changes, change{before: a})
 	}
+	return s.reconfigure(e, changes)
 }
 
-func (s *State) setActionsEnabled(e fsm.Entry, c SetActionsEnabled) {
-	events := s.emitter(e, target.Deferred)
-	for _, name := range c.Names {
-		if a := s.find(Key{c.Account, name}); a != nil && a.ActionsEnabled != c.Enabled {
-			config := a.Config
+func (s *State) setActionsEnabled(e fsm.Entry, c SetActionsEnabled) error {
+	var changes []change
+	for _, a := range s.named(c.Account, c.Names) {
+		if config := a.Config; config.ActionsEnabled != c.Enabled {
 			config.ActionsEnabled = c.Enabled
-			events.configured(a, s.configure(e, *a, config, Updated))
+			changes = append(changes, change{a, s.withConfig(e, *a, config)})
 		}
 	}
+	return s.reconfigure(e, changes)
+}
+
+// named returns the alarms that exist among the named ones, each once.
+func (s *State) named(account string, names []string) (alarms []*Alarm) {
+	for _, name := range names {
+		if a := s.find(Key{account, name}); a != nil && !slices.Contains(alarms, a) {
+			alarms = append(alarms, a)
+		}
+	}
+	return alarms
+}
+
+// reconfigure creates, updates and deletes alarms, unless the default bus rejects the events about them.
+func (s *State) reconfigure(e fsm.Entry, changes []change) error {
+	if err := s.emit(e, target.Deferred, configurationEvents(changes)...); err != nil {
+		return err
+	}
+	for _, c := range changes {
+		item := HistoryItem{Key: cmp.Or(c.after, c.before).Key, Time: e.Now(), Event: Updated}
+		switch {
+		case c.after == nil:
+			item.Event = Deleted
+			e.Invalidate(item.ResourceID())
+			s.remove(item.Key)
+		case c.before == nil:
+			item.Event = Created
+			fallthrough
+		default:
+			s.store(c.after)
+		}
+		s.history.add(e.Version(), item)
+	}
+	return nil
 }
 
 func (s *State) tag(e fsm.Entry, c TagAlarm) error {

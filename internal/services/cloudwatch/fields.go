@@ -128,7 +128,7 @@ func recordTransitionsFields(f *fields.Walk, c RecordTransitions) RecordTransiti
 func recordedFields(f *fields.Walk, r Recorded) Recorded {
 	r.Applied = f.Int(r.Applied)
 	if f.Since(semantics.DenyVersion) {
-		r.Left = f.Int(r.Left)
+		r.Left, r.Postponed = f.Int(r.Left), f.Int(r.Postponed)
 	}
 	return r
 }

@@ -26,7 +26,7 @@ const (
 	StateChanged    Event = "StateChanged"
 	ActionSucceeded Event = "ActionSucceeded"
 	ActionFailed    Event = "ActionFailed"
-	EventDropped    Event = "EventDropped" // the default bus rejected the event about a change
+	EventDropped    Event = "EventDropped" // an internal error lost the event about a change
 )
 
 // HistoryType is what AWS calls the HistoryItemType.

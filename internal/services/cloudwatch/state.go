@@ -72,6 +72,13 @@ func (s *State) store(a *Alarm) {
 	s.countAlarm(a, 1)
 }
 
+func (s *State) remove(key Key) {
+	if i, found := s.search(key); found {
+		s.countAlarm(s.alarms[i], -1)
+		s.alarms = slices.Delete(s.alarms, i, i+1)
+	}
+}
+
 func (s *State) nextRevision() uint64 {
 	s.revision++
 	return s.revision
@@ -83,11 +90,9 @@ func (s *State) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
 	case PutAlarm:
 		return nil, s.put(e, c)
 	case DeleteAlarms:
-		s.delete(e, c)
-		return nil, nil
+		return nil, s.delete(e, c)
 	case SetActionsEnabled:
-		s.setActionsEnabled(e, c)
-		return nil, nil
+		return nil, s.setActionsEnabled(e, c)
 	case TagAlarm:
 		return nil, s.tag(e, c)
 	case SetAlarmState:

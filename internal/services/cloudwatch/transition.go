@@ -38,8 +38,9 @@ type (
 	RecordTransitions struct{ Transitions []Transition }
 	// Recorded is the result of RecordTransitions.
 	Recorded struct {
-		Applied int
-		Left    int // trailing transitions left unprocessed because topic policy checks used up the step budget
+		Applied   int
+		Postponed int // transitions that were not applied because the default bus had no capacity for their events
+		Left      int // trailing transitions left unprocessed because topic policy checks used up the step budget
 	}
 	// SetAlarmState applies a transition requested by a client, ignoring its WindowEnd. It fails with Stale if the
 	// alarm's revision has changed.
@@ -76,8 +77,11 @@ func (s *State) recordTransitions(e fsm.Entry, c RecordTransitions) (r Recorded)
 			break
 		}
 		if a := s.find(t.Key); a != nil && a.Revision == t.Revision && a.WindowEnd < t.WindowEnd && a.Status.Value != t.Status.Value {
-			s.transition(e, a, t, target.Urgent)
-			r.Applied++
+			if s.transition(e, a, t, target.Urgent) == nil {
+				r.Applied++
+			} else {
+				r.Postponed++
+			}
 		}
 	}
 	return r
@@ -91,22 +95,25 @@ func (s *State) setState(e fsm.Entry, t Transition) error {
 		return &Error{Code: Stale}
 	case a.Status.Value != t.Status.Value:
 		t.WindowEnd = a.WindowEnd
-		s.transition(e, a, t, target.Deferred)
+		return s.transition(e, a, t, target.Deferred)
 	}
 	return nil
 }
 
-// transition changes an alarm's state, runs the new state's actions and emits the event. A failed action does not
-// undo the change.
-func (s *State) transition(e fsm.Entry, old *Alarm, t Transition, admission target.Admission) {
+// transition changes an alarm's state, emits the event and runs the new state's actions. It changes nothing if the
+// default bus rejects the event. A failed action does not undo the change.
+func (s *State) transition(e fsm.Entry, old *Alarm, t Transition, admission target.Admission) error {
 	a := *old
-	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: StateChanged, Old: a.Status, New: t.Status})
 	a.Status, a.StateUpdated, a.WindowEnd, a.Revision = t.Status, e.Now(), t.WindowEnd, s.nextRevision()
+	if err := s.emit(e, admission, stateEvent(old, &a)); err != nil {
+		return err
+	}
+	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: StateChanged, Old: old.Status, New: t.Status})
 	s.store(&a)
 	if a.ActionsEnabled {
 		s.runActions(e, &a, t.Notification, admission == target.Urgent)
 	}
-	s.emitter(e, admission).stateChanged(old, &a)
+	return nil
 }
 
 func (s *State) runActions(e fsm.Entry, a *Alarm, n Notification, urgent bool) {

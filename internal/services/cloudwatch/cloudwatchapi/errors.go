@@ -17,6 +17,7 @@ var (
 
 	errInvalidNextToken          = awsapi.Error{Code: "InvalidNextToken", Type: modelTypes + "InvalidNextToken", Status: http.StatusBadRequest}
 	errInvalidFormat             = awsapi.Error{Code: "InvalidFormat", Type: modelTypes + "InvalidFormatFault", Status: http.StatusBadRequest}
+	errThrottling                = awsapi.Error{Code: "Throttling", Type: awsapi.GenericTypes + "ThrottlingException", Status: http.StatusBadRequest}
 	errLimitExceeded             = awsapi.Error{Code: "LimitExceeded", Type: modelTypes + "LimitExceededFault", Status: http.StatusBadRequest}
 	errNotFound                  = awsapi.Error{Code: "ResourceNotFound", Type: modelTypes + "ResourceNotFound", Status: http.StatusNotFound}
 	errResourceNotFoundException = awsapi.Error{Code: "ResourceNotFoundException", Type: modelTypes + "ResourceNotFoundException", Status: http.StatusNotFound}

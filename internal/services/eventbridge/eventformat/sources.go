@@ -10,6 +10,9 @@ const (
 	RuleSource     = "aws.events"
 	ScheduledEvent = "Scheduled Event"
 
+	// DefaultBus is the name of the bus that every account has, which receives the events of services.
+	DefaultBus = "default"
+
 	AlarmSource              = "aws.cloudwatch"
 	AlarmStateChange         = "CloudWatch Alarm State Change"
 	AlarmConfigurationChange = "CloudWatch Alarm Configuration Change"

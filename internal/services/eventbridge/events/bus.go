@@ -6,13 +6,14 @@ import (
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/services/eventbridge/eventformat"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
 )
 
 // DefaultBus is the name of the bus that every account has.
-const DefaultBus = "default"
+const DefaultBus = eventformat.DefaultBus
 
 // BusKey identifies an event bus.
 type BusKey struct{ Account, Name string }
