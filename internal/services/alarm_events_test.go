@@ -178,13 +178,12 @@ func TestAlarmCallsAreThrottledWhileTheTargetOfTheirEventIsFull(t *testing.T) {
 // It returns the queue's ARN and its number of messages.
 func (n *denyNode) routeFiringAlarms(queue string) (arn string, stored int) {
 	ctx, arn := n.T.Context(), strings.Replace(spareQueue, "spare", queue, 1)
-	create, t := awssqs.CreateQueueInput{QueueName: &queue}, eventtypes.Target{Id: new("t"), Arn: &arn}
+	create, t := awssqs.CreateQueueInput{QueueName: &queue}, eventtypes.Target{Id: new("t"), Arn: &arn, RoleArn: new(placeholderRole)}
 	if strings.HasSuffix(queue, ".fifo") {
 		create.Attributes = map[string]string{"FifoQueue": "true", "ContentBasedDeduplication": "true"}
 		t.SqsParameters = &eventtypes.SqsParameters{MessageGroupId: new("g")}
 	}
 	n.Must(n.SQS.CreateQueue(ctx, &create))
-	n.setPolicy(arn, "")
 	for ; stored < 1010; stored++ {
 		n.Must(n.SQS.SendMessage(ctx, &awssqs.SendMessageInput{QueueUrl: &queue, MessageBody: new(strconv.Itoa(stored)), MessageGroupId: new("g")}))
 	}
