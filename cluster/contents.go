@@ -5,10 +5,15 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"math"
+	"runtime"
+	"slices"
+	"sync/atomic"
 
 	"holdfast.internal/cluster/line"
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/lib/semaphore"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 )
@@ -24,30 +29,84 @@ const (
 	maxSizings = 16
 )
 
-// sizer is a semaphore that limits concurrent reads of message bodies whose size is not yet known.
-type sizer chan struct{}
+// sizer limits concurrent reads of message bodies whose size is not yet known. Messages that must be signed have their
+// own slots, because they wait for a core while they hold one.
+type sizer struct {
+	plain  chan struct{}
+	signed semaphore.Fair
+}
+
+func newSizer() *sizer {
+	return &sizer{plain: make(chan struct{}, maxSizings), signed: semaphore.Fair{Limit: max(maxSizings, 2*runtime.GOMAXPROCS(0))}}
+}
 
 // readSmall reads the bodies of o into memory and reports true if they total at most smallContents. Otherwise it
 // replaces them with their total size in o.Omitted, unless the leader has already done so.
-func (s sizer) readSmall(o *raftfsm.Outcome) bool {
+func (s *sizer) readSmall(queue sqs.QueueKey, o *raftfsm.Outcome) bool {
 	if len(o.Bodies) == 0 {
 		return o.Omitted == 0
 	}
-	s <- struct{}{}
-	defer func() { <-s }()
-	read, size := make([]raftfsm.Fetch, len(o.Bodies)), 0
-	for i, fetch := range o.Bodies {
-		content, err := fetch()
-		if size += len(content); size <= smallContents {
-			read[i] = func() ([]byte, error) { return content, err }
-		}
-	}
+	read, size := s.read(queue, o, smallContents)
 	if size > smallContents {
 		o.Bodies, o.Omitted = nil, size
 		return false
 	}
 	o.Bodies = read
 	return true
+}
+
+// read reads the bodies of o, the signed ones in parallel, and returns their total size. It keeps at most limit bytes,
+// so the bodies that it returns are complete only if the size is within that.
+func (s *sizer) read(queue sqs.QueueKey, o *raftfsm.Outcome, limit int) (read []raftfsm.Fetch, size int) {
+	read = make([]raftfsm.Fetch, len(o.Bodies))
+	var total atomic.Int64
+	bodies, messages := o.Bodies, receivedIn(o)
+	load := func(i int) {
+		content, err := bodies[i]()
+		if total.Add(int64(len(content))) <= int64(limit) {
+			read[i] = func() ([]byte, error) { return content, err }
+		}
+	}
+	var signing []func()
+	for i := range bodies {
+		if raftfsm.IsSigned(messages[i].Copy) {
+			signing = append(signing, inBackground(func() { s.signed.Do(queue.Account, queue.Name, func() { load(i) }) }))
+		}
+	}
+	if len(signing) < len(bodies) {
+		s.withPlainSlot(func() {
+			for i := range bodies {
+				if !raftfsm.IsSigned(messages[i].Copy) {
+					load(i)
+				}
+			}
+		})
+	}
+	for _, wait := range signing {
+		wait()
+	}
+	return read, int(total.Load())
+}
+
+func (s *sizer) withPlainSlot(f func()) {
+	s.plain <- struct{}{}
+	defer func() { <-s.plain }()
+	f()
+}
+
+// inBackground starts f, and returns a function that waits for it. If f panics, that function panics instead, so that
+// only the caller's request fails.
+func inBackground(f func()) (wait func()) {
+	panicked := make(chan any, 1)
+	go func() {
+		defer func() { panicked <- recover() }()
+		f()
+	}()
+	return func() {
+		if value := <-panicked; value != nil {
+			panic(value)
+		}
+	}
 }
 
 func receivedIn(o *raftfsm.Outcome) []sqs.Received {
@@ -59,7 +118,7 @@ func receivedIn(o *raftfsm.Outcome) []sqs.Received {
 // waiting for memory; the memory is then reserved, and the caller can receive again.
 func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome) (raftfsm.Outcome, error) {
 	forwarded := o.Bodies
-	if n.sizer.readSmall(&o) {
+	if n.sizer.readSmall(p.Command.Queue, &o) {
 		return o, nil
 	}
 	if n.machine.AppliedIndex() < o.Index {
@@ -83,6 +142,9 @@ func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome
 	}
 	o, err := n.reload(ctx, c.Queue, o)
 	n.release(ctx, c, index, receiptsExcept(received, receivedIn(&o)))
+	if slices.ContainsFunc(receivedIn(&o), func(r sqs.Received) bool { return raftfsm.IsSigned(r.Copy) }) {
+		o.Bodies, _ = n.sizer.read(c.Queue, &o, math.MaxInt) // a follower has none of the signatures in its cache
+	}
 	return o, err
 }
 

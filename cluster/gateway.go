@@ -39,7 +39,7 @@ type gateway struct {
 	node    string
 	group   *group
 	line    *line.Line
-	sizer   sizer
+	sizer   *sizer
 	members *members
 	port    *peer.Port
 	elapsed func() time.Duration

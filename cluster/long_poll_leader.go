@@ -53,7 +53,7 @@ func (g *gateway) handleReceive(ctx context.Context, from string, request []byte
 		Turn: v.turn, Parked: v.parked, Propose: v.propose,
 	})
 	if call.reload {
-		g.sizer.readSmall(&outcome)
+		g.sizer.readSmall(c.Queue, &outcome)
 	}
 	return g.respond(&outcome, err)
 }

@@ -42,7 +42,8 @@ type Node struct {
 	group         *group
 	gateway       *gateway // nil on a single node
 	line          *line.Line
-	sizer         sizer
+	sizer         *sizer
+	signing       *signingkey.Scheduler
 	clock         *clock.Clock
 	gauges        *gauges
 	snapshotter   *snapshotter

@@ -16,17 +16,18 @@ func TestSeedVersionIsTheLowestThatStoresTheSettings(t *testing.T) {
 		change func(*raftfsm.Settings)
 		want   uint32
 	}{
-		"defaults":           {func(*raftfsm.Settings) {}, 2},
-		"zero values":        {func(s *raftfsm.Settings) { *s = raftfsm.Settings{} }, 2},
-		"lambda":             {func(s *raftfsm.Settings) { s.Delivery.Functions = "f=http://127.0.0.1:9000" }, 2},
-		"access":             {func(s *raftfsm.Settings) { s.Access = raftfsm.PoliciesEnforce }, 3},
-		"send-retry-window":  {func(s *raftfsm.Settings) { s.Rules.SendRetryWindow = time.Second }, 4},
-		"console-url":        {func(s *raftfsm.Settings) { s.ConsoleURL = "https://console.test" }, 4},
-		"partition":          {func(s *raftfsm.Settings) { s.Partition = "aws-cn" }, 5},
-		"test-minute":        {func(s *raftfsm.Settings) { s.Minute = time.Second }, 5},
-		"lambda-timeout":     {func(s *raftfsm.Settings) { s.Delivery.FunctionTimeout = "600s" }, 5},
-		"lambda-concurrency": {func(s *raftfsm.Settings) { s.Delivery.FunctionConcurrency = "2" }, 5},
-		"relayed-sources":    {func(s *raftfsm.Settings) { s.RelayedSources = "aws.s3" }, 6},
+		"defaults":             {func(*raftfsm.Settings) {}, 2},
+		"zero values":          {func(s *raftfsm.Settings) { *s = raftfsm.Settings{} }, 2},
+		"lambda":               {func(s *raftfsm.Settings) { s.Delivery.Functions = "f=http://127.0.0.1:9000" }, 2},
+		"access":               {func(s *raftfsm.Settings) { s.Access = raftfsm.PoliciesEnforce }, 3},
+		"send-retry-window":    {func(s *raftfsm.Settings) { s.Rules.SendRetryWindow = time.Second }, 4},
+		"console-url":          {func(s *raftfsm.Settings) { s.ConsoleURL = "https://console.test" }, 4},
+		"partition":            {func(s *raftfsm.Settings) { s.Partition = "aws-cn" }, 5},
+		"test-minute":          {func(s *raftfsm.Settings) { s.Minute = time.Second }, 5},
+		"lambda-timeout":       {func(s *raftfsm.Settings) { s.Delivery.FunctionTimeout = "600s" }, 5},
+		"lambda-concurrency":   {func(s *raftfsm.Settings) { s.Delivery.FunctionConcurrency = "2" }, 5},
+		"sns-queue-signatures": {func(s *raftfsm.Settings) { s.UnsignedInQueues = true }, 6},
+		"relayed-sources":      {func(s *raftfsm.Settings) { s.RelayedSources = "aws.s3" }, 6},
 	} {
 		seed := raftfsm.DefaultSettings()
 		c.change(&seed)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"holdfast.internal/internal/cluster/eventlog"
 	"holdfast.internal/internal/cluster/metricrecorder"
 	"holdfast.internal/internal/cluster/raftguard"
+	"holdfast.internal/internal/cluster/signingkey"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/wal"
@@ -31,7 +33,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{config: c, startedAt: c.Elapsed(), fsyncs: &histogram{elapsed: c.Elapsed}, reconfiguring: make(chan struct{}, 1)}
-	n.sizer = make(sizer, maxSizings)
+	n.sizer, n.signing = newSizer(), signingkey.NewScheduler(runtime.GOMAXPROCS(0), c.Elapsed)
 	n.members = newMembers(c.NodeName, c.Members, c.Elapsed)
 	dog := newWatchdog(n.fatal, c.Elapsed)
 	if err := n.open(dog); err != nil {
@@ -144,6 +146,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 		n.line.Notify(events)
 	})
 	n.machine.SetAPIURL(c.APIURL)
+	n.machine.SetSigningScheduler(n.signing.Run)
 	n.machine.NotifyTopics(n.events.NotifyTopics)
 	n.machine.Observe(metricrecorder.Observer{Store: n.metricStore})
 	n.stores.Retention.Lowest = func() uint64 { return n.members.lowestApplied(n.machine.AppliedIndex()) }

@@ -57,7 +57,7 @@ func (m *Machine) renderCall(s *Settings, c *sns.Call, stored sns.Stored) (_ Ren
 	case c.Kind == sns.Notification:
 		e.Signature, err = m.signPublish(key, c.Body, &stored, c.Protocol)
 	default:
-		e.Signature, err = key.sign(c.AppendStringToSign(nil, &stored, &e), stored.SignatureVersion)
+		e.Signature, err = m.sign(key, &stored, c.AppendStringToSign(nil, &stored, &e))
 	}
 	if err != nil {
 		return Rendered{}, err

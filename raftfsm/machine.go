@@ -48,9 +48,10 @@ type Machine struct {
 	bodies   Bodies
 	notify   func([]sqs.Event)
 
-	apiURL       string            // see SetAPIURL
-	notifyTopics func([]sns.Event) // may be nil
-	observer     Observer          // may be nil
+	apiURL       string               // see SetAPIURL
+	runSigning   func(string, func()) // see SetSigningScheduler
+	notifyTopics func([]sns.Event)    // may be nil
+	observer     Observer             // may be nil
 	jobsChanged  chan struct{}
 	changed      []chan struct{} // one per service that is not built in; see Changed
 

@@ -33,8 +33,26 @@ const (
 	protocolShift = 2
 )
 
+// unsignedMark takes the place of the protocol in sqs.Copy.Shape if the protocol is SQS and the envelope has no
+// signature. Because each copy records it, a change of the setting sns-queue-signatures alters no stored message.
+const unsignedMark = protocolMask
+
+// unsignedVersion is the state version that introduced unsignedMark.
+const unsignedVersion = 6
+
+// IsSigned reports whether reading a queue's message is likely to compute a signature.
+func IsSigned(c sqs.Copy) bool {
+	shape := sns.Shape(c.Shape & shapeMask)
+	return shape == sns.Confirming || shape == sns.Enveloped && !isUnsigned(c)
+}
+
+func isUnsigned(c sqs.Copy) bool { return c.Shape&protocolMask == unsignedMark }
+
 // protocolOf returns the protocol that selects the copy's message text. The default is SQS.
 func protocolOf(c sqs.Copy) sns.Protocol {
+	if isUnsigned(c) {
+		return sns.SQS
+	}
 	return cmp.Or(sns.Protocol(c.Shape&protocolMask>>protocolShift), sns.SQS)
 }
 
@@ -49,8 +67,11 @@ func isRaw(c sqs.Copy, m *sns.Message) bool {
 }
 
 // shapeOf packs a copy's shape, protocol and flags into the byte stored in sqs.Copy.Shape.
-func shapeOf(c *sns.Copy) uint8 {
+func shapeOf(s *Settings, c *sns.Copy) uint8 {
 	shape := uint8(c.Shape) | uint8(c.Protocol)<<protocolShift
+	if c.Shape == sns.Enveloped && c.Protocol == 0 && s.Version >= unsignedVersion && (s.UnsignedInQueues || sns.IsFIFO(c.Topic.Name)) {
+		shape |= unsignedMark
+	}
 	if c.GroupID == "" {
 		shape |= withoutGroup
 	}
@@ -141,7 +162,7 @@ func (m *Machine) appendEnvelope(dst []byte, s *Settings, number uint64, c sqs.C
 	}
 	e := m.envelopeOf(s, stored, c.Receiver, protocolOf(c))
 	e.Replayed = c.Shape&replayedMark != 0
-	if key := s.signingKeyAt(stored.At); key != nil && stored.SignatureVersion != 0 {
+	if key := s.signingKeyAt(stored.At); key != nil && stored.SignatureVersion != 0 && !isUnsigned(c) {
 		var err error
 		e.Signature, err = m.signPublish(key, number, stored, e.Protocol)
 		if err != nil {
@@ -154,7 +175,7 @@ func (m *Machine) appendEnvelope(dst []byte, s *Settings, number uint64, c sqs.C
 // signPublish returns the signature of a publish. It is computed once for all protocols that share a message text.
 func (m *Machine) signPublish(key *SigningKey, number uint64, stored *sns.Stored, p sns.Protocol) ([]byte, error) {
 	return m.signatures.of(signedText{number, stored.Message.Variant(p)}, func() ([]byte, error) {
-		return key.sign(sns.AppendStringToSign(nil, stored, p), stored.SignatureVersion)
+		return m.sign(key, stored, sns.AppendStringToSign(nil, stored, p))
 	})
 }
 

@@ -194,6 +194,12 @@ var settingRows = []settingRow{
 		set:  func(s *Settings, v string) *SettingError { return setURL(&s.SNSCertURL, v) },
 	},
 	{
+		name:  "sns-queue-signatures",
+		since: unsignedVersion,
+		get:   queueSignatures,
+		set:   setQueueSignatures,
+	},
+	{
 		name: "sns-filter-limit",
 		get:  func(s *Settings) string { return strconv.Itoa(s.FilterLimit) },
 		set:  setFilterLimit,
@@ -333,6 +339,21 @@ func setSNSURL(s *Settings, v string) *SettingError {
 		return badValue(settingEmpty)
 	}
 	return setURL(&s.SNSURL, v)
+}
+
+func queueSignatures(s *Settings) string {
+	if s.UnsignedInQueues {
+		return "off"
+	}
+	return "on"
+}
+
+func setQueueSignatures(s *Settings, v string) *SettingError {
+	if v != "on" && v != "off" {
+		return badValue(badChoice, "on", "off")
+	}
+	s.UnsignedInQueues = v == "off"
+	return nil
 }
 
 func setFilterLimit(s *Settings, v string) *SettingError {

@@ -43,6 +43,9 @@ type Settings struct {
 	// RelayedSources lists, separated by commas, the event sources of AWS services that PutEvents accepts.
 	RelayedSources string
 
+	// UnsignedInQueues omits the signature from the envelopes that topics deliver to subscribed queues.
+	UnsignedInQueues bool
+
 	HTTPPolicy sns.HTTPPolicy
 	Delivery   DeliverySettings
 
@@ -178,6 +181,7 @@ func settingsFields(f *fields.Walk, s Settings) Settings {
 	}
 	if f.Since(6) {
 		s.RelayedSources = f.Text(s.RelayedSources)
+		s.UnsignedInQueues = f.Bool(s.UnsignedInQueues)
 	}
 	s.Version = cmp.Or(f.U32(s.Version), f.Version) // a Form without a version gets the version it was encoded in
 	if s.Version != f.Version {

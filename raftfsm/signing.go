@@ -112,19 +112,35 @@ func (s *Settings) signingKeyAt(t sqs.Time) *SigningKey {
 	return nil
 }
 
-// sign signs text with SHA-256 if version, the topic's SignatureVersion, is 2, and with SHA-1 otherwise.
-func (k *SigningKey) sign(text []byte, version byte) ([]byte, error) {
+// SetSigningScheduler makes the machine compute each signature inside a call of run, which may delay it. Call it before
+// the first entry is applied. Apply itself never signs.
+func (m *Machine) SetSigningScheduler(run func(topicARN string, sign func())) { m.runSigning = run }
+
+// sign signs the text of a message when the scheduler lets it.
+func (m *Machine) sign(key *SigningKey, stored *sns.Stored, text []byte) (signature []byte, err error) {
+	hash, sum := digestOf(text, stored.SignatureVersion) // so that only the digest waits in memory
+	sign := func() { signature, err = key.sign(hash, sum) }
+	if m.runSigning == nil {
+		sign()
+	} else {
+		m.runSigning(stored.Message.TopicARN, sign)
+	}
+	return signature, err
+}
+
+// digestOf hashes text with SHA-256 if version, the topic's SignatureVersion, is 2, and with SHA-1 otherwise.
+func digestOf(text []byte, version byte) (crypto.Hash, []byte) {
+	if version == 2 {
+		sum := sha256.Sum256(text)
+		return crypto.SHA256, sum[:]
+	}
+	sum := sha1.Sum(text) //nolint:gosec // SignatureVersion 1 is defined with SHA-1
+	return crypto.SHA1, sum[:]
+}
+
+func (k *SigningKey) sign(hash crypto.Hash, sum []byte) ([]byte, error) {
 	if k.signer == nil {
 		return nil, fmt.Errorf("sign message: %w", errNoSigner)
-	}
-	var hash crypto.Hash
-	var sum []byte
-	if version == 2 {
-		digest := sha256.Sum256(text)
-		hash, sum = crypto.SHA256, digest[:]
-	} else {
-		digest := sha1.Sum(text) //nolint:gosec // SignatureVersion 1 is defined with SHA-1
-		hash, sum = crypto.SHA1, digest[:]
 	}
 	signature, err := rsa.SignPKCS1v15(nil, k.signer, hash, sum) // PKCS #1 v1.5 signatures are deterministic
 	if err != nil {

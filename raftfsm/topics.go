@@ -45,7 +45,7 @@ func (o outlet) Deliver(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	}
 	entry := sqs.CopyEntry{
 		Queue: queueKeyOf(c.Queue), Body: c.Body, Size: c.Size, GroupID: c.GroupID, DeduplicationID: c.DeduplicationID,
-		Copy: sqs.Copy{Receiver: c.Subscription, Shape: shapeOf(c), Generation: c.Generation, Note: c.Note},
+		Copy: sqs.Copy{Receiver: c.Subscription, Shape: shapeOf(o.state.settings, c), Generation: c.Generation, Note: c.Note},
 	}
 	if c.Target != nil && c.Target.Universal.HasDelay && c.Note == "" {
 		entry.Delay = new(time.Duration(c.Target.Universal.DelaySeconds) * time.Second)

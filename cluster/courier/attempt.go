@@ -34,9 +34,7 @@ var verdicts = [...]sns.Verdict{delivery.Delivered: sns.Succeeded, delivery.Retr
 // call, or if leadership was lost during it.
 func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts}
-	d.rendering <- struct{}{}
 	message, err := a.render()
-	<-d.rendering
 	if err != nil {
 		report.Verdict, report.Detail = sns.Retryable, "the leader cannot read the message"
 		d.warn(a, "err", err)

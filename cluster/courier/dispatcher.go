@@ -3,7 +3,6 @@ package courier
 import (
 	"cmp"
 	"context"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,11 +32,10 @@ const (
 // dispatcher holds a Courier's scheduling state for one term of leadership.
 type dispatcher struct {
 	Config
-	refused   *atomic.Uint64
-	workers   sync.WaitGroup
-	rendering chan struct{}   // semaphore for rendering, so that signing messages cannot starve Raft of CPU
-	reports   chan sns.Report // input of the report goroutine; holds maxTaken reports, so sends never block
-	wake      chan struct{}
+	refused *atomic.Uint64
+	workers sync.WaitGroup
+	reports chan sns.Report // input of the report goroutine; holds maxTaken reports, so sends never block
+	wake    chan struct{}
 
 	mu        sync.Mutex // guards the fields below; taken after the state machine's lock
 	lanes     map[sns.SubscriptionKey]*lane
@@ -61,7 +59,6 @@ func newDispatcher(c Config, refused *atomic.Uint64) *dispatcher {
 	return &dispatcher{
 		Config:    c,
 		refused:   refused,
-		rendering: make(chan struct{}, 4*runtime.GOMAXPROCS(0)),
 		reports:   make(chan sns.Report, maxTaken),
 		wake:      make(chan struct{}, 1),
 		lanes:     map[sns.SubscriptionKey]*lane{},

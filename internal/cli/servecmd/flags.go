@@ -76,6 +76,8 @@ type serveFlags struct {
 	SendRetryWindow time.Duration `group:"settings" default:"0s" placeholder:"DURATION" help:"Deduplicate SDK retries of a send within this window, such as 30s. 0s disables it, which matches AWS (default: ${default})."`
 	RelayedSources  string        `group:"settings" placeholder:"SOURCE,..." help:"Event sources of AWS services that PutEvents accepts, such as aws.s3, for relaying events from AWS (default: none)."`
 
+	SNSQueueSignatures string `group:"settings" name:"sns-queue-signatures" enum:"on,off" default:"on" placeholder:"on|off" help:"Whether the envelopes that topics deliver to queues are signed, as in AWS. off is much faster, if no consumer verifies them (default: ${default})."`
+
 	deliveryFlags `group:"settings"`
 
 	Ephemeral bool   `group:"test" help:"Run a throwaway node: use a temporary data directory that is deleted on exit, skip fsync, and default to free ports."`
@@ -175,6 +177,7 @@ func (f *serveFlags) seed() (raftfsm.Settings, error) {
 		{Name: "public-url", Value: f.PublicURL},
 		{Name: "queue-policies", Value: f.QueuePolicies},
 		{Name: "sns-cert-url", Value: f.SNSCertURL},
+		{Name: "sns-queue-signatures", Value: f.SNSQueueSignatures},
 		{Name: "sns-filter-limit", Value: strconv.Itoa(f.SNSFilterLimit)},
 		{Name: "purge-wait", Value: f.PurgeWait.String()},
 		{Name: "delete-wait", Value: f.DeleteWait.String()},

@@ -1,4 +1,4 @@
-// Package signingkey generates and proposes the keys that SNS messages are signed with.
+// Package signingkey generates and proposes the keys that SNS messages are signed with, and schedules their use.
 package signingkey
 
 import (
