@@ -62,6 +62,8 @@ type pong struct {
 	Encrypted  bool         `json:"encrypted,omitempty"`   // the member's data directory is encrypted
 	Console    string       `json:"console,omitempty"`     // address of the member's web console (Config.Console)
 	EnforcedAt uint64       `json:"enforced_at,omitempty"` // applied index if the member enforces access, or else 0 (see peerAccess)
+
+	SigningPercent int `json:"signing_percent,omitempty"` // see MemberStatus
 }
 
 // pings continuously polls all other members for their status.
@@ -213,6 +215,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 		MasterKeys: n.Keyring().Fingerprints(), Encrypted: n.stores.Encrypted, Console: n.config.Console, EnforcedAt: n.enforcedAt(),
 	}
+	p.SigningPercent = n.signingPercent()
 	p.Ready, p.Unfit, p.KeyFile = len(n.ownReasons()) == 0, n.whyNotLead(), n.lastKeyFile()
 	if p.Unfit != "" {
 		// A leader of an older release ignores Unfit, but transfers only to a member with space above its reserve.

@@ -94,6 +94,9 @@ type MemberStatus struct {
 	Version     string
 	Console     string // address of the member's web console (Config.Console); empty for this node
 	Encrypted   bool   // whether its data directory is encrypted; false if it has never responded
+
+	// SigningPercent is how much of the member's CPU capacity signing SNS messages has recently taken; 0 if it is down.
+	SigningPercent int
 }
 
 // DiskStatus describes the disk that holds the data directory.
@@ -170,14 +173,14 @@ func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []M
 		}
 		if server.ID == n.group.id {
 			m.Up, m.Applied, m.ClockOffset, m.Version = true, own.Applied, wallOffset, n.config.Version
-			m.Encrypted = n.stores.Encrypted
+			m.Encrypted, m.SigningPercent = n.stores.Encrypted, n.signingPercent()
 		} else if r, ok := n.members.newest(m.Name); ok {
 			m.LastContact = n.config.Elapsed() - r.at
 			m.Up, m.Applied, m.Version = m.LastContact <= upFor, r.Applied, r.Version
 			m.ClockOffset, _ = n.clock.PeerOffset(m.Name)
 			m.LagEntries, m.Console, m.Encrypted = r.lag, r.Console, r.Encrypted
 			if m.Up {
-				m.Behind = r.at - r.milestoneAt
+				m.Behind, m.SigningPercent = r.at-r.milestoneAt, r.SigningPercent
 			} else {
 				m.LagEntries = max(own.Applied, r.Applied) - r.Applied
 			}
@@ -190,6 +193,8 @@ func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []M
 	slices.SortFunc(list, func(a, b MemberStatus) int { return strings.Compare(a.ID, b.ID) })
 	return list
 }
+
+func (n *Node) signingPercent() int { return int(100 * n.signing.Share()) }
 
 // FullDigest returns a digest of the whole current state. See raftfsm.Machine.FullDigest.
 func (n *Node) FullDigest() raftfsm.IndexedDigest { return n.machine.FullDigest() }

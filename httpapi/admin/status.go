@@ -126,6 +126,9 @@ type Member struct {
 	Version       string `json:"version"`
 	ConsoleURL    string `json:"console_url,omitempty"` // set for other members whose console URL can be determined
 	Encrypted     bool   `json:"encrypted"`             // whether the member's data directory is encrypted; false if it never responded
+
+	// SigningPercent is how much of the member's CPU capacity signing SNS messages has recently taken.
+	SigningPercent int `json:"signing_percent,omitempty"`
 }
 
 // HasResponded reports whether the member has ever responded to this node. If not, Encrypted is unknown.
@@ -265,20 +268,21 @@ func newDigest(d raftfsm.IndexedDigest) Digest {
 
 func newMember(m cluster.MemberStatus) Member {
 	return Member{
-		Name:          m.Name,
-		ID:            m.ID,
-		Peer:          m.Peer,
-		Suffrage:      m.Suffrage,
-		Up:            m.Up,
-		Reason:        m.Reason,
-		Applied:       m.Applied,
-		LagEntries:    m.LagEntries,
-		BehindMS:      m.Behind.Milliseconds(),
-		LastContactMS: m.LastContact.Milliseconds(),
-		ClockOffsetMS: m.ClockOffset.Milliseconds(),
-		Version:       m.Version,
-		ConsoleURL:    memberConsoleURL(m.Console, m.Peer),
-		Encrypted:     m.Encrypted,
+		Name:           m.Name,
+		ID:             m.ID,
+		Peer:           m.Peer,
+		Suffrage:       m.Suffrage,
+		Up:             m.Up,
+		Reason:         m.Reason,
+		Applied:        m.Applied,
+		LagEntries:     m.LagEntries,
+		SigningPercent: m.SigningPercent,
+		BehindMS:       m.Behind.Milliseconds(),
+		LastContactMS:  m.LastContact.Milliseconds(),
+		ClockOffsetMS:  m.ClockOffset.Milliseconds(),
+		Version:        m.Version,
+		ConsoleURL:     memberConsoleURL(m.Console, m.Peer),
+		Encrypted:      m.Encrypted,
 	}
 }
 

@@ -46,6 +46,7 @@ func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	facts.Encryption, facts.Identities = encryptionOf(status.Members), s.Node.Identities()
 	facts.MasterKeys = each(status.MemberKeys, func(m MemberKeys) trouble.MemberKeys { return trouble.MemberKeys(m) })
 	facts.Problems = append(facts.Problems, largeAccounts(s.Node)...)
+	facts.Problems = append(facts.Problems, signingLoad(status.Members, s.Node.Settings().UnsignedInQueues)...)
 	facts.Nodes[0].PlainAdminPort = s.isUnencrypted()
 	return facts
 }

@@ -1,0 +1,29 @@
+package admin_test
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"holdfast.internal/cluster"
+	"holdfast.internal/trouble"
+)
+
+func TestMemberThatMostlySignsHasAFinding(t *testing.T) {
+	p := newPort(t)
+	p.status.Members = []cluster.MemberStatus{{Name: "quiet", Up: true, SigningPercent: 24}, {Name: "busy", Up: true, SigningPercent: 80}}
+	var found trouble.Selection
+	if err := json.Unmarshal([]byte(p.want(200, "root", "GET /trouble")), &found); err != nil {
+		t.Fatal(err)
+	}
+	got := slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return f.Kind != "signing-load" })
+	if len(got) != 1 || got[0].Subject.Name != "busy" || !strings.Contains(got[0].Command, "settings set sns-queue-signatures off") {
+		t.Fatalf("got %+v, want one finding about the busy member", got)
+	}
+	for _, want := range []string{"80%", "RawMessageDelivery", "sns-queue-signatures"} {
+		if !strings.Contains(got[0].Text, want) {
+			t.Errorf("got %q, want %s in it", got[0].Text, want)
+		}
+	}
+}
