@@ -81,10 +81,14 @@ func (k *Key) fetchSecret(directory string) (err error) {
 	default:
 		k.Secret, err = ReadSecret(filepath.Join(directory, path))
 	}
-	if failure, ok := errors.AsType[*fs.PathError](err); ok {
-		return fmt.Errorf("cannot read secret_file (a relative path starts in %s): %w", directory, failure.Err)
+	failure, unreadable := errors.AsType[*fs.PathError](err)
+	switch {
+	case !unreadable:
+		return err
+	case filepath.IsAbs(path):
+		return fmt.Errorf("cannot read secret_file: %w", failure.Err)
 	}
-	return err
+	return fmt.Errorf("cannot read secret_file, relative to %q: %w", directory, failure.Err)
 }
 
 // ReadSecret reads a secret from a single-line file and trims the surrounding whitespace.

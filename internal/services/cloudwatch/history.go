@@ -27,6 +27,7 @@ const (
 	ActionSucceeded Event = "ActionSucceeded"
 	ActionFailed    Event = "ActionFailed"
 	EventDropped    Event = "EventDropped" // an internal error lost the event about a change
+	Postponed       Event = "Postponed"    // the default bus had no capacity for the event about an evaluated change
 )
 
 // HistoryType is what AWS calls the HistoryItemType.
@@ -44,7 +45,7 @@ func (e Event) Type() HistoryType {
 	switch e {
 	case StateChanged:
 		return StateUpdate
-	case ActionSucceeded, ActionFailed, EventDropped:
+	case ActionSucceeded, ActionFailed, EventDropped, Postponed:
 		return Action
 	}
 	return ConfigurationUpdate
@@ -56,7 +57,7 @@ type HistoryItem struct {
 	Sequence uint64 // increases across the whole cluster, starting at 1
 	Time     clustertime.Time
 	Event    Event
-	Old, New Status // set for type StateUpdate
+	Old, New Status // set for type StateUpdate; Postponed has only New.Value
 	Action   string // the action's ARN, for type Action
 	Failure  string // the SNS error code of ActionFailed and EventDropped
 }

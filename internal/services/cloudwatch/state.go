@@ -51,6 +51,17 @@ func (s *State) alarmUsage() share.Usage {
 // History returns a page of the alarm history.
 func History(v fsm.View, q ListHistory) HistoryPage { return stateOf(v).history.list(q) }
 
+// PostponedSince returns the latest Postponed item of each account, unless it is older than since.
+func PostponedSince(v fsm.View, since clustertime.Time) map[string]*HistoryItem {
+	latest := map[string]*HistoryItem{}
+	for _, item := range stateOf(v).history.items {
+		if item.Event == Postponed && item.Time >= since {
+			latest[item.Account] = item
+		}
+	}
+	return latest
+}
+
 func (s *State) search(key Key) (int, bool) {
 	return slices.BinarySearchFunc(s.alarms, key, func(a *Alarm, key Key) int { return a.compare(key) })
 }

@@ -8,6 +8,7 @@ import (
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/internal/services/cloudwatch/metricquery"
 	"holdfast.internal/raftfsm"
@@ -29,6 +30,9 @@ func (s *service) addProblems(facts *trouble.Facts) {
 		version := v.Settings().Version
 		facts.Problems = append(facts.Problems, alarmLimit.Problems(version, cloudwatch.AlarmUsage(v))...)
 		facts.Problems = append(facts.Problems, seriesLimit.Problems(version, cloudwatch.SeriesUsage(v, facts.Now))...)
+		for _, item := range cloudwatch.PostponedSince(v, facts.Now.Add(-loss.Window)) {
+			facts.Problems = append(facts.Problems, postponed(item))
+		}
 	})
 	alarms := s.alarms()
 	if len(alarms) == 0 {
@@ -111,6 +115,17 @@ func denied(a *cloudwatch.Alarm, topic string, effect target.Denial, facts *trou
 		Describe: func(site trouble.Site) (string, string) {
 			return "The policy of the topic " + topic + " explicitly denies the alarm. " + result,
 				trouble.CommandLine("holdfast", "topic", "show", "--account", a.Account, "--admin", site.Admin) + " " + trouble.Operand(topic)
+		},
+	}
+}
+
+func postponed(item *cloudwatch.HistoryItem) trouble.Problem {
+	return trouble.Problem{
+		Kind: "alarm-postponed", Severity: trouble.Critical, Subject: subjectOf(item.Key), Since: item.Time,
+		Describe: func(site trouble.Site) (string, string) {
+			return "The alarm did not change to " + string(item.New.Value) + " and notified nobody, because the default bus was too full for its event. " +
+					"Other alarms of the account may be affected too. Consume the messages of the bus's full targets, or remove those targets.",
+				trouble.CommandLine("holdfast", "bus", "list", "--account", item.Account, "--admin", site.Admin)
 		},
 	}
 }
