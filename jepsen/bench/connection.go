@@ -54,7 +54,7 @@ func (c *connection) dial(ctx context.Context) error {
 	var conn net.Conn
 	var err error
 	if c.endpoint.Scheme == "https" {
-		conn, err = (&tls.Dialer{}).DialContext(ctx, "tcp", c.endpoint.Host)
+		conn, err = (&tls.Dialer{Config: c.endpoint.tls}).DialContext(ctx, "tcp", c.endpoint.Host)
 	} else {
 		conn, err = (&net.Dialer{}).DialContext(ctx, "tcp", c.endpoint.Host)
 	}

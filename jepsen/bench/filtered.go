@@ -83,7 +83,7 @@ func (w *worker) checkDelivery(ctx context.Context) error {
 }
 
 func (t *target) createFilteredTopic(ctx context.Context) (cleanup func(), err error) {
-	return t.createTopic(ctx, "&Attributes.entry.1.key=RawMessageDelivery&Attributes.entry.1.value=true"+
+	return t.createTopic(ctx, rawDelivery+
 		"&Attributes.entry.2.key=FilterPolicyScope&Attributes.entry.2.value=MessageBody"+
 		"&Attributes.entry.3.key=FilterPolicy&Attributes.entry.3.value="+url.QueryEscape(filterPolicy))
 }

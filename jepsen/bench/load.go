@@ -21,11 +21,19 @@ type Load struct {
 //
 // The phases put-events and filtered-publish send JSON through a filter to one queue. They support neither o.Floor nor
 // o.Signer.
+//
+// The phases topic-cycle and raw-topic-cycle publish, receive and delete batches of ten through a topic and one queue,
+// with the default envelope and with raw delivery. The phase json-cycle is cycle with JSON documents as bodies. These
+// three do not support o.Floor.
 func NewLoad(ctx context.Context, o Options, phase string) (Load, error) {
-	if phase == phasePutEvents || phase == phaseFilteredPublish {
+	switch phase {
+	case phasePutEvents, phaseFilteredPublish:
 		return newFilteredLoad(ctx, o, phase)
-	}
-	if phase == phaseBatch {
+	case phaseTopicCycle, phaseRawTopicCycle:
+		return newTopicLoad(ctx, o, phase == phaseRawTopicCycle)
+	case phaseJSONCycle:
+		return newJSONLoad(ctx, o)
+	case phaseBatch:
 		phase, o.Batch = phaseSend, maxBatch
 	}
 	if len(o.Endpoints) == 0 || phase != phaseSend && phase != phaseCycle {
@@ -87,7 +95,7 @@ func (w *worker) sendStep(e endpoint, o Options) (Step, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sign request: %w", err)
 	}
-	w.conn = newClient(o.Client, endpoint{URL: e.URL})
+	w.conn = newClient(o.Client, endpoint{URL: e.URL, tls: e.tls})
 	w.conn.until(time.Now().Add(o.Duration + timeout))
 	return func(ctx context.Context) (int, error) {
 		w.do(ctx, signed)

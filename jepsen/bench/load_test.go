@@ -1,6 +1,10 @@
 package bench
 
-import "testing"
+import (
+	"net/http"
+	"net/http/httptest"
+	"testing"
+)
 
 func TestStepsCountWhatTheBrokerGot(t *testing.T) {
 	for _, c := range []struct {
@@ -10,6 +14,9 @@ func TestStepsCountWhatTheBrokerGot(t *testing.T) {
 		{phaseSend, 2, 2, 0},
 		{phaseBatch, 20, 20, 0},
 		{phaseCycle, 2, 0, 2},
+		{phaseJSONCycle, 2, 0, 2},
+		{phaseTopicCycle, 20, 0, 2},
+		{phaseRawTopicCycle, 20, 0, 2},
 	} {
 		t.Run(c.phase, func(t *testing.T) {
 			f, endpoint := newFakeSQS(t)
@@ -35,5 +42,22 @@ func TestStepsCountWhatTheBrokerGot(t *testing.T) {
 				t.Errorf("got %d moved, %d stored, %d deleted, want %+v", moved, stored, f.deleted, c)
 			}
 		})
+	}
+}
+
+func TestLoadTrustsTheGivenCA(t *testing.T) {
+	f, _ := newFakeSQS(t)
+	server := httptest.NewTLSServer(f)
+	t.Cleanup(server.Close)
+	trust := server.Client().Transport.(*http.Transport).TLSClientConfig
+	for _, client := range []string{Raw, Standard} {
+		load, err := NewLoad(t.Context(), Options{Endpoints: []string{server.URL}, TLS: trust, Client: client, Connections: 1}, phaseCycle)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if n, err := load.Steps[0](t.Context()); n != 1 || err != nil {
+			t.Errorf("%s: got %d messages, error %v", client, n, err)
+		}
+		load.Close()
 	}
 }

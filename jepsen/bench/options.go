@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"crypto/tls"
 	"fmt"
 	"net/url"
 	"os"
@@ -61,6 +62,7 @@ type Options struct {
 	// started from Binary, with its data in a temporary directory under the working directory.
 	Endpoints   []string
 	Signer      Signer        // signs requests if the Endpoints verify signatures
+	TLS         *tls.Config   // for https Endpoints; default: trust the system's CAs
 	Protocol    string        // JSON (default) or Query
 	Client      string        // Standard (default) or Raw
 	SDKHeaders  bool          // add the headers with which SDKs mark a first attempt

@@ -39,15 +39,19 @@ func NewPipeline(ctx context.Context, o Options, consumers int) (Pipeline, error
 	producers := o.Connections
 	o.Connections += consumers
 	workers := newWorkers(t, phaseSend, o)
-	p := Pipeline{Close: func() { closeAll(workers); cleanup() }}
-	for _, w := range workers[:producers] {
+	return newPipeline(workers[:producers], workers[producers:], cleanup), nil
+}
+
+func newPipeline(producers, consumers []*worker, cleanup func()) Pipeline {
+	p := Pipeline{Close: func() { closeAll(producers); closeAll(consumers); cleanup() }}
+	for _, w := range producers {
 		p.Producers = append(p.Producers, w.produce)
 	}
-	for _, w := range workers[producers:] {
+	for _, w := range consumers {
 		w.prepare(pollSeconds)
 		p.Consumers = append(p.Consumers, w.consume)
 	}
-	return p, nil
+	return p
 }
 
 func (w *worker) produce(ctx context.Context, first uint64) error {

@@ -63,10 +63,13 @@ func Run(ctx context.Context, options Options, out io.Writer) (report Report, er
 func (o Options) product(ctx context.Context) (t *target, stop func() error, err error) {
 	if len(o.Endpoints) > 0 {
 		t, err := newTarget(o.Endpoints, 0)
-		if err == nil {
-			err = t.signIfAsked(ctx, o.Signer)
+		if err != nil {
+			return nil, nil, err
 		}
-		return t, func() error { return nil }, err
+		for i := range t.endpoints {
+			t.endpoints[i].tls = o.TLS
+		}
+		return t, func() error { return nil }, t.signIfAsked(ctx, o.Signer)
 	}
 	node, stop, err := Serve(ctx, o.Binary, o.Flags...)
 	if err != nil {

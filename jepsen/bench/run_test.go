@@ -33,6 +33,7 @@ type fakeSQS struct {
 	changed    *sync.Cond
 	queues     map[string][]string
 	subscribed []string // URLs of the queues subscribed to the topic
+	raw        bool     // whether the latest subscription asked for raw delivery
 	handed     int
 	deleted    int
 	asked      map[string]int // request counts by action
@@ -53,6 +54,7 @@ type fakeRequest struct {
 	MaxNumberOfMessages              int
 	WaitTimeSeconds                  int
 	Endpoint, Message                string
+	Raw                              bool
 }
 
 func (f *fakeSQS) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -81,6 +83,11 @@ func (q *fakeRequest) parseForm(r *http.Request) (action string) {
 		body := r.PostForm.Get(fmt.Sprintf("SendMessageBatchRequestEntry.%d.MessageBody", i))
 		q.Entries = append(q.Entries, struct{ MessageBody string }{body})
 	}
+	for i := 1; r.PostForm.Has(fmt.Sprintf("PublishBatchRequestEntries.member.%d.Id", i)); i++ {
+		body := r.PostForm.Get(fmt.Sprintf("PublishBatchRequestEntries.member.%d.Message", i))
+		q.Entries = append(q.Entries, struct{ MessageBody string }{body})
+	}
+	q.Raw = r.PostForm.Get("Attributes.entry.1.key") == "RawMessageDelivery" && r.PostForm.Get("Attributes.entry.1.value") == "true"
 	return r.PostForm.Get("Action")
 }
 
@@ -113,7 +120,17 @@ func (f *fakeSQS) respond(action string, q fakeRequest, query bool) string {
 		return "<TopicArn>arn:aws:sns:r:0:t</TopicArn>"
 	case "Subscribe":
 		f.subscribed = append(f.subscribed, "http://q/0/"+strings.TrimPrefix(q.Endpoint, "arn:aws:sqs:r:0:"))
+		f.raw = q.Raw
 		return "<SubscriptionArn>s</SubscriptionArn>"
+	case "PublishBatch":
+		for _, e := range q.Entries {
+			if !f.raw {
+				e.MessageBody = `{\n  \"Message\" : \"` + e.MessageBody + `\"}`
+			}
+			for _, queue := range f.subscribed {
+				f.queues[queue] = append(f.queues[queue], e.MessageBody)
+			}
+		}
 	case "Publish":
 		for _, queue := range f.subscribed {
 			f.queues[queue] = append(f.queues[queue], q.Message)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -16,7 +17,8 @@ type Signer func(r *http.Request, body []byte, service string)
 // endpoint is the API URL of a node, with the signer for its requests.
 type endpoint struct {
 	*url.URL
-	signer Signer // nil if the broker does not verify signatures
+	signer Signer      // nil if the broker does not verify signatures
+	tls    *tls.Config // nil for the default
 }
 
 // signIfAsked enables signing only if the broker rejects a dummy signature. Signing costs the load generator CPU time,

@@ -28,7 +28,7 @@ const transportBuffer = 16 << 10
 func newStandardClient(endpoint endpoint) *standardClient {
 	s := &standardClient{endpoint: endpoint, heads: map[string]*http.Request{}}
 	s.transport = http.Transport{
-		MaxConnsPerHost: 1, DisableCompression: true,
+		MaxConnsPerHost: 1, DisableCompression: true, TLSClientConfig: endpoint.tls.Clone(),
 		ReadBufferSize: transportBuffer, WriteBufferSize: transportBuffer,
 		DialContext: s.dial, ForceAttemptHTTP2: true, // a custom DialContext would otherwise disable HTTP/2
 	}

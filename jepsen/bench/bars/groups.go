@@ -27,6 +27,15 @@ var groups = []group{
 	{"three-send", cost(workload{phase: "send", nodes: 3})},
 	{"three-batch", cost(workload{phase: "batch", nodes: 3})},
 	{"three-cycle", cost(workload{phase: "cycle", nodes: 3})},
+	{"topic-raw", cost(workload{phase: "raw-topic-cycle", nodes: 1})},
+	{"topic-signed", cost(workload{phase: "topic-cycle", nodes: 1})},
+	{"topic-single", cost(workload{phase: "topic-cycle", nodes: 1, connections: 1})},
+	{"topic-unsigned", cost(workload{phase: "topic-cycle", nodes: 1, signaturesOff: true})},
+	{"topic-beside", (*rig).beside},
+	{"json-64k", cost(workload{phase: "json-cycle", nodes: 1, connections: 16, body: 64 << 10})},
+	{"json-256k", cost(workload{phase: "json-cycle", nodes: 1, connections: 16, body: 256 << 10})},
+	{"production-base", cost(workload{phase: "cycle", nodes: 1, production: true})},
+	{"production-audit-data", cost(workload{phase: "cycle", nodes: 1, production: true, auditData: true})},
 	{"leader", (*rig).leader},
 	{"echo", (*rig).echo},
 	{"events", (*rig).events},
@@ -57,6 +66,19 @@ func cost(w workload) func(*rig, context.Context) error {
 		}
 		return err
 	}
+}
+
+// beside measures a queue while a topic on the same node signs as many envelopes as it can. It reports no cost per
+// message, because the node's CPU time cannot be divided between the two.
+func (r *rig) beside(ctx context.Context) error {
+	w := workload{phase: "cycle", nodes: 1, connections: 4, beside: &workload{phase: "topic-cycle", connections: 32}}
+	samples, err := r.run(ctx, w)
+	for _, s := range samples {
+		s.add(w.String(), "messages/s", s.Rate())
+		s.add(w.String(), "p99 latency of a cycle, ms", 1000*s.P99.Seconds())
+		s.add(w.String(), "messages/s of the topic", s.BackgroundRate)
+	}
+	return err
 }
 
 // leader measures the CPU cost of a send separately for the leader and its followers.

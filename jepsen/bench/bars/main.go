@@ -42,7 +42,7 @@ func parse(arguments []string) (o options, err error) {
 	flags := flag.NewFlagSet("bars", flag.ExitOnError)
 	flags.StringVar(&o.build, "binary", "bin/holdfast", "the `binary` to measure")
 	flags.StringVar(&o.older, "older", "", "a second `binary` to compare in interleaved turns; the first also runs again, as a control")
-	only := flags.String("only", defaultGroups, "`groups` of rows, among "+groupNames()+"; three selects three-*")
+	only := flags.String("only", defaultGroups, "`groups` of rows, among "+groupNames()+"; a prefix, such as topic, selects topic-*")
 	flags.IntVar(&o.rounds, "rounds", 6, "how often each row is measured")
 	seconds := flags.Float64("seconds", 5, "duration of each binary's turn")
 	_ = flags.Parse(arguments) // ExitOnError makes Parse exit instead of returning an error

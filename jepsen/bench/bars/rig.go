@@ -16,6 +16,9 @@ import (
 // for the kernel's threads, which do part of the nodes' disk I/O.
 const maxOtherWork = 0.05
 
+// olderColumn is the name of the column of the -older binary.
+const olderColumn = "older"
+
 // rig holds the state of one run of the bars command.
 type rig struct {
 	options
@@ -25,6 +28,8 @@ type rig struct {
 	columns  []*column // the binaries, in the order in which they run in this round
 	syncs    []float64 // p50 of fdatasync before each turn, in microseconds
 	others   []float64 // share of the cores that other processes used in each turn
+
+	olderSigns bool // the older binary ran with signatures in a workload that turns them off
 }
 
 // sample is the result of one turn (timed run) of one binary.
@@ -38,13 +43,22 @@ type sample struct {
 // cost returns the microseconds of CPU time per message, summed over the nodes.
 func (s sample) cost() float64 { return turn.Microseconds(s.TotalCPU()) / float64(s.Messages) }
 
+// summary returns the sample's line of progress. It omits a cost that includes a background load.
+func (s sample) summary() string {
+	line := fmt.Sprintf("%s: %.0f messages/s", s.workload, s.Rate())
+	if s.workload.beside != nil {
+		return line
+	}
+	return fmt.Sprintf("%s, %.1f CPU µs/message", line, s.cost())
+}
+
 // compare runs all rounds and writes the table. It continues after a failed turn, and returns the failures at the end.
 // If it is interrupted, it writes the results so far.
 func (o options) compare(ctx context.Context, out, progress io.Writer) (err error) {
 	r := &rig{options: o, progress: progress, start: time.Now()}
 	columns := []*column{{name: "build", binary: o.build}}
 	if o.older != "" {
-		columns = append(columns, &column{name: "older", binary: o.older}, &column{name: "control", binary: o.build})
+		columns = append(columns, &column{name: olderColumn, binary: o.older}, &column{name: "control", binary: o.build})
 	}
 	defer func() {
 		_, writeErr := io.WriteString(out, table(columns)+r.conditions())
@@ -83,12 +97,25 @@ func (r *rig) run(ctx context.Context, workloads ...workload) (_ []sample, err e
 		if err != nil {
 			return nil, err
 		}
+		if w.signaturesOff {
+			if err := r.turnSignaturesOff(ctx, c, d); err != nil {
+				return nil, fmt.Errorf("configure %s: %w", c.binary, err)
+			}
+		}
 		load, err := d.load(ctx, w, r.options, turns)
 		if err != nil {
 			return nil, fmt.Errorf("prepare load for %s: %w", c.binary, err)
 		}
 		defer load.Close()
 		samples[i], contenders[i] = sample{column: c, workload: w, sync: sync}, turn.Contender{Nodes: d.Holdfast, Steps: load.Steps}
+		if w.beside != nil {
+			background, err := d.load(ctx, *w.beside, r.options, turns)
+			if err != nil {
+				return nil, fmt.Errorf("prepare background load for %s: %w", c.binary, err)
+			}
+			defer background.Close()
+			contenders[i].Background = background.Steps
+		}
 	}
 	outcomes, err := turn.Turn{Duration: r.duration, Pace: workloads[0].pace}.Interleave(ctx, contenders)
 	if err != nil {
@@ -98,7 +125,7 @@ func (r *rig) run(ctx context.Context, workloads ...workload) (_ []sample, err e
 		s := &samples[i]
 		s.Outcome, r.syncs = outcomes[i], append(r.syncs, turn.Microseconds(s.sync))
 		if !s.workload.echo { // the echo server's CPU time is not tracked, so it would count as interference
-			r.logTurn(s.column, fmt.Sprintf("%s: %.0f messages/s, %.1f CPU µs/message", s.workload, s.Rate(), s.cost()), s.Usage)
+			r.logTurn(s.column, s.summary(), s.Usage)
 		}
 	}
 	return samples, nil
@@ -113,11 +140,14 @@ func (r *rig) logTurn(c *column, result string, u turn.Usage) {
 	_, _ = fmt.Fprintf(r.progress, "%4.0f s  round %d of %d  %-7s  %s\n", time.Since(r.start).Seconds(), r.round+1, r.rounds, c.name, result)
 }
 
-// conditions returns a note on the disk latency and on interference from other processes during the turns.
+// conditions returns notes on the turns: the disk latency, a missing setting, and interference from other processes.
 func (r *rig) conditions() string {
 	var b strings.Builder
 	if len(r.syncs) > 0 {
 		fmt.Fprintf(&b, "\nTurns of %v. The p50 of fdatasync was %s µs.\n", r.duration, spread(r.syncs))
+	}
+	if r.olderSigns {
+		fmt.Fprintf(&b, "\nThe older binary has no setting %s, so it ran with signatures where they are listed as off.\n", signaturesSetting)
 	}
 	disturbed := slices.DeleteFunc(slices.Clone(r.others), func(share float64) bool { return share <= maxOtherWork })
 	if len(disturbed) > 0 {

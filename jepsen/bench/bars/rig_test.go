@@ -49,6 +49,7 @@ func TestSelectGroups(t *testing.T) {
 	for list, want := range map[string]string{
 		defaultGroups:             "send batch cycle three-send three-batch three-cycle",
 		"three-cycle, idle,three": "three-cycle idle three-send three-batch",
+		"json,production":         "json-64k json-256k production-base production-audit-data",
 		"send,sen":                "",
 		"":                        "",
 	} {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"crypto/tls"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -30,6 +31,12 @@ type workload struct {
 	client      string  // default bench.Raw
 	connections int     // default 64
 	pace        float64 // target rate; see turn.Turn.Pace
+	body        int     // bytes of a message; default 1,024
+
+	production    bool      // one node with signed requests, TLS, encryption and an audit log
+	auditData     bool      // the audit log includes sends, receives and deletes
+	signaturesOff bool      // envelopes in queues have no signature
+	beside        *workload // a background load on the same nodes
 }
 
 // String returns the label of the workload in the table.
@@ -54,6 +61,21 @@ func (w workload) String() string {
 	if w.signed {
 		name += ", signed"
 	}
+	if w.body > 0 {
+		name += fmt.Sprintf(", %d KiB", w.body>>10)
+	}
+	if w.production {
+		name += ", production"
+	}
+	if w.auditData {
+		name += ", --audit-data"
+	}
+	if w.signaturesOff {
+		name += ", signatures off"
+	}
+	if w.beside != nil {
+		name += ", beside " + w.beside.phase
+	}
 	return name
 }
 
@@ -62,6 +84,7 @@ type deployment struct {
 	turn.Holdfast
 	dir    string
 	signer bench.Signer // nil without access control
+	tls    *tls.Config  // nil without TLS
 }
 
 // deploy starts new nodes for w.
@@ -76,22 +99,32 @@ func deploy(ctx context.Context, binary string, w workload) (d deployment, err e
 		}
 	}()
 	var flags []string
-	if w.signed {
+	if w.signed || w.production {
 		key := aws.Credentials{AccessKeyID: "bars", SecretAccessKey: rand.Text()}
-		file := filepath.Join(d.dir, "root.secret")
+		file := d.path("root.secret")
 		if err := os.WriteFile(file, []byte(key.SecretAccessKey), 0o600); err != nil {
 			return d, err
 		}
 		flags = []string{"--root-access-key", key.AccessKeyID, "--root-secret-key-file", file}
+		signer := v4.NewSigner() // caches the signing key
 		d.signer = func(request *http.Request, body []byte, service string) {
 			sum := sha256.Sum256(body)
 			// A request that could not be signed is rejected, which fails the turn.
-			_ = v4.NewSigner().SignHTTP(ctx, key, request, hex.EncodeToString(sum[:]), service, "us-east-1", time.Now())
+			_ = signer.SignHTTP(ctx, key, request, hex.EncodeToString(sum[:]), service, "us-east-1", time.Now())
 		}
 	}
-	d.Holdfast, err = turn.StartHoldfast(ctx, binary, filepath.Join(d.dir, "data"), w.nodes, flags...)
+	if w.auditData {
+		flags = append(flags, "--audit-data")
+	}
+	if w.production {
+		err = d.startProduction(ctx, binary, flags)
+	} else {
+		d.Holdfast, err = turn.StartHoldfast(ctx, binary, d.path("data"), w.nodes, flags...)
+	}
 	return d, err
 }
+
+func (d deployment) path(name string) string { return filepath.Join(d.dir, name) }
 
 func (d deployment) close() error { return errors.Join(d.Kill(), os.RemoveAll(d.dir)) }
 
@@ -104,6 +137,6 @@ func (d deployment) load(ctx context.Context, w workload, o options, turns int) 
 	}
 	return bench.NewLoad(ctx, bench.Options{
 		Endpoints: endpoints, Signer: d.signer, Duration: 2 * time.Duration(turns) * o.duration, Floor: w.echo, Binary: o.build,
-		Client: cmp.Or(w.client, bench.Raw), Connections: w.connections,
+		Client: cmp.Or(w.client, bench.Raw), Connections: w.connections, Body: w.body, TLS: d.tls,
 	}, w.phase)
 }

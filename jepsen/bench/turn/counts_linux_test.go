@@ -41,7 +41,7 @@ func TestCountsSumOverNodesAndExcludeWarmUp(t *testing.T) {
 		return 1, nil
 	}
 	h := Holdfast{Admins: []string{admin.URL, admin.URL}, PIDs: []int{os.Getpid(), os.Getpid()}}
-	outcomes, err := Turn{Duration: time.Millisecond}.Interleave(t.Context(), []Contender{{h, []bench.Step{step}}})
+	outcomes, err := Turn{Duration: time.Millisecond}.Interleave(t.Context(), []Contender{{Nodes: h, Steps: []bench.Step{step}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestTimedStepsAreNotTraced(t *testing.T) {
 		return 1, err
 	}
 	h := Holdfast{Admins: []string{admin.URL}, PIDs: []int{os.Getpid()}}
-	outcomes, err := Turn{}.Interleave(t.Context(), []Contender{{h, []bench.Step{step}}})
+	outcomes, err := Turn{}.Interleave(t.Context(), []Contender{{Nodes: h, Steps: []bench.Step{step}}})
 	if err != nil || outcomes[0].Messages != 1 {
 		t.Errorf("got %+v, %v, want one message", outcomes, err)
 	}

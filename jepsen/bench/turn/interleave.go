@@ -16,6 +16,9 @@ const slice = 250 * time.Millisecond
 type Contender struct {
 	Nodes Holdfast
 	Steps []bench.Step
+
+	// Background is a second load, which runs whenever Steps are timed. Its cost is included in CPU and Counts.
+	Background []bench.Step
 }
 
 // Outcome is the result of one contender's turn. CPU and Counts include the work of its nodes between its time slices,
@@ -26,6 +29,7 @@ type Outcome struct {
 	Between time.Duration // CPU time that the nodes used between the contender's time slices
 
 	SystemCallsPerMessage float64 // sampled after the turn; 0 if tracing is not available
+	BackgroundRate        float64 // messages per second of Contender.Background
 }
 
 // Interleave runs one turn for each contender, and ignores t.PIDs. The turns are cut into slices
@@ -34,7 +38,7 @@ func (t Turn) Interleave(ctx context.Context, contenders []Contender) (_ []Outco
 	var meters []*meter
 	var pids []int
 	for _, c := range contenders {
-		if err := t.warmUp(ctx, c.Steps); err != nil {
+		if err := t.warmUp(ctx, slices.Concat(c.Steps, c.Background)); err != nil {
 			return nil, err
 		}
 		meters, pids = append(meters, &meter{Contender: c}), append(pids, c.Nodes.PIDs...)
@@ -72,7 +76,7 @@ func (t Turn) alternate(ctx context.Context, meters []*meter) error {
 	t.Duration /= time.Duration(n)
 	for i := range n {
 		for _, m := range balancedOrder(meters, i) {
-			if err := m.runSlice(ctx, t); err != nil {
+			if err := m.background.during(ctx, m.Background, func(ctx context.Context) error { return m.runSlice(ctx, t) }); err != nil {
 				return err
 			}
 		}
@@ -93,9 +97,10 @@ func balancedOrder[T any](all []T, pass int) []T {
 // meter accumulates the measurements from the time slices of one contender.
 type meter struct {
 	Contender
-	before    Counts
-	messages  int
-	latencies []time.Duration
+	before     Counts
+	messages   int
+	latencies  []time.Duration
+	background background
 
 	elapsed, busy time.Duration // busy is elapsed multiplied by the CPU utilization
 	own, nodes    time.Duration // CPU time of the load generator and of the nodes
@@ -121,5 +126,5 @@ func (m *meter) outcome(ctx context.Context, cpu []time.Duration, others float64
 		return Outcome{}, err
 	}
 	after, err := m.Nodes.count(ctx)
-	return Outcome{Result: r, Counts: after.since(m.before), Between: u.TotalCPU() - m.nodes}, err
+	return Outcome{Result: r, Counts: after.since(m.before), Between: u.TotalCPU() - m.nodes, BackgroundRate: m.background.rate()}, err
 }
