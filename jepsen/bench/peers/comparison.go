@@ -47,11 +47,12 @@ func (c *comparison) fail(ctx context.Context, e entrant, what string, err error
 	c.say("failed: %v", err)
 }
 
-// compare measures the brokers that support the given number of nodes. All keep running throughout, to stay warm.
+// compare measures the brokers that support the given number of nodes and a selected workload. All keep running
+// throughout, to stay warm.
 func (c *comparison) compare(ctx context.Context, nodes int) (err error) {
 	var entrants []entrant
 	for _, b := range c.brokers {
-		if b.emulator && nodes > 1 {
+		if b.emulator && nodes > 1 || !slices.ContainsFunc(c.works, b.takesPart) {
 			continue
 		}
 		e := entrant{broker: b}
@@ -85,17 +86,31 @@ func (c *comparison) compare(ctx context.Context, nodes int) (err error) {
 func (c *comparison) alternate(ctx context.Context, entrants []entrant, workloads ...work) {
 	for round := range c.rounds {
 		for _, w := range workloads {
-			for _, e := range turn.Order(entrants, round) {
+			for _, e := range turn.Order(participants(w, entrants...), round) {
 				c.measure(ctx, e, w, round, idlePIDs(entrants, e))
 			}
 		}
 	}
 }
 
+// participants returns the entrants of a workload, one for each row of its results.
+func participants(w work, entrants ...entrant) (rows []entrant) {
+	for _, e := range entrants {
+		if e.takesPart(w) {
+			rows = append(rows, e)
+		}
+		if h, ok := e.server.(holdfastServer); ok && w.fanout {
+			h.raw = true
+			rows = append(rows, entrant{holdfastRaw, h, e.site})
+		}
+	}
+	return rows
+}
+
 // idlePIDs returns the processes of all brokers but the active one.
 func idlePIDs(entrants []entrant, active entrant) (pids []int) {
 	for _, e := range entrants {
-		if e.id != active.id {
+		if e.site != active.site {
 			pids = append(pids, e.site.pids...)
 		}
 	}
@@ -108,9 +123,11 @@ func (c *comparison) warmUp(ctx context.Context, e entrant) {
 	for left := e.warmUp; left > 0 && ctx.Err() == nil; left-- {
 		c.say("warming up %s: %.1f s to go", e.name, left*float64(len(c.works))*c.duration.Seconds())
 		for _, w := range c.works {
-			if _, err := e.run(ctx, w, time.Duration(min(left, 1)*float64(c.duration)), nil); err != nil {
-				c.fail(ctx, e, "warming up", err)
-				return
+			for _, e := range participants(w, e) {
+				if _, err := e.run(ctx, w, time.Duration(min(left, 1)*float64(c.duration)), nil); err != nil {
+					c.fail(ctx, e, "warming up", err)
+					return
+				}
 			}
 		}
 	}
@@ -152,12 +169,16 @@ func (e entrant) run(ctx context.Context, w work, d time.Duration, idle []int) (
 // drive runs a workload on a new queue.
 func (e entrant) drive(ctx context.Context, w work, d time.Duration, pids []int) (turn.Result, error) {
 	if w.pipeline {
-		p, err := e.server.pipeline(ctx, d)
+		connect, copies := e.server.pipeline, 1
+		if w.fanout {
+			connect, copies = e.server.(fanoutServer).fanout, fanoutQueues
+		}
+		p, err := connect(ctx, d)
 		if err != nil {
 			return turn.Result{}, err
 		}
 		defer p.Close()
-		t := &pipelineTurn{duration: d, offered: w.offered}
+		t := &pipelineTurn{duration: d, offered: w.offered, copies: copies}
 		return t.run(ctx, p, func(ctx context.Context) (turn.Usage, error) { return turn.Idle(ctx, pids, d) })
 	}
 	load, err := e.server.load(ctx, w, d)

@@ -52,8 +52,8 @@ func parse(arguments []string) (o options, err error) {
 	flags.StringVar(&o.out, "out", "holdfast-runs/peers", "output `directory` for the table, chart and logs")
 	flags.StringVar(&o.client, "client", bench.Standard, "SQS client: standard (net/http) or raw")
 	flags.IntVar(&o.rounds, "rounds", 4, "how often each workload is measured")
-	seconds := flags.Float64("seconds", 5, "duration of a run; a round of all peers and workloads has 45 runs")
-	only := flags.String("only", "send,batch,cycle,consumers,latency", "comma-separated `workloads`; latency includes consumers")
+	seconds := flags.Float64("seconds", 5, "duration of a run; a round of all peers and workloads has 51 runs")
+	only := flags.String("only", "send,batch,cycle,consumers,fanout,latency", "comma-separated `workloads`; latency includes consumers")
 	nodes := flags.Int("nodes", 0, "1 or 3 (default both)")
 	_ = flags.Parse(arguments) // ExitOnError makes Parse exit instead of returning an error
 	o.duration, o.sizes = time.Duration(*seconds*float64(time.Second)), map[int][]int{0: {1, 3}, 1: {1}, 3: {3}}[*nodes]
@@ -78,7 +78,7 @@ func parse(arguments []string) (o options, err error) {
 func selectWorks(names []string) (selected []work, latency bool, err error) {
 	for _, name := range names {
 		if name != latencyWork.name && !slices.ContainsFunc(works, func(w work) bool { return w.name == name }) {
-			return nil, false, fmt.Errorf("workload %q: must be send, batch, cycle, consumers or latency", name)
+			return nil, false, fmt.Errorf("workload %q: must be send, batch, cycle, consumers, fanout or latency", name)
 		}
 	}
 	latency = slices.Contains(names, latencyWork.name)

@@ -98,7 +98,7 @@ func (n natsServer) pipeline(ctx context.Context, _ time.Duration) (_ bench.Pipe
 		return bench.Pipeline{}, err
 	}
 	defer closeOnError(s.close, &err)
-	return pushPipeline(ctx, s, jetstream.Msg.Data, ackEach)
+	return pushPipeline(ctx, s, 1, jetstream.Msg.Data, ackEach)
 }
 
 // ackEach acknowledges messages individually, because a work queue does not allow AckAll.

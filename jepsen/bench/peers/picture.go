@@ -75,7 +75,7 @@ func (p *panel) draw(b *strings.Builder, x, y int) {
 
 func (r *row) color() string {
 	switch {
-	case r.id == holdfast.id:
+	case r.id == holdfast.id, r.id == holdfastRaw.id:
 		return "#0969da"
 	case r.emulator:
 		return "#b6bec7"

@@ -29,19 +29,20 @@ var errDrained = errors.New("all messages were delivered")
 type pipelineTurn struct {
 	duration time.Duration // measured time, which follows a warm-up of at least duration/10
 	offered  float64       // messages per second; 0 for as many as the backlog allows
+	copies   int           // queues that get each message; consumer i reads queue i modulo copies. 1 if a rate is offered.
 
 	start  time.Time
 	credit chan struct{} // holds a token for each batch in the backlog
 	fail   context.CancelCauseFunc
 
 	mu           sync.Mutex
-	arrivals     []time.Duration // delivery times since start, indexed by message ID
+	arrivals     []time.Duration // delivery times since start, indexed by message ID × copies + queue
 	deliveries   int
 	acknowledged int
 }
 
-// run calls watch after the warm-up, and counts the messages that are acknowledged until it returns.
-// It then drains the queue, and fails unless each message was delivered exactly once.
+// run calls watch after the warm-up, and counts the copies that are acknowledged until it returns.
+// It then drains the queues, and fails unless each of them delivered each message exactly once.
 func (t *pipelineTurn) run(ctx context.Context, p bench.Pipeline, watch func(context.Context) (turn.Usage, error)) (turn.Result, error) {
 	ctx, t.fail = context.WithCancelCause(ctx)
 	t.start, t.credit = time.Now(), make(chan struct{}, maxBacklog/batchSize)
@@ -51,8 +52,8 @@ func (t *pipelineTurn) run(ctx context.Context, p bench.Pipeline, watch func(con
 	for _, producer := range p.Producers {
 		producing.Go(func() { t.produce(ctx, sending, producer) })
 	}
-	for _, consumer := range p.Consumers {
-		consuming.Go(func() { t.consume(ctx, consumer) })
+	for i, consumer := range p.Consumers {
+		consuming.Go(func() { t.consume(ctx, consumer, i%t.copies) })
 	}
 
 	before := t.awaitSteadyState(ctx)
@@ -86,10 +87,10 @@ func (t *pipelineTurn) run(ctx context.Context, p bench.Pipeline, watch func(con
 func (t *pipelineTurn) warmUp() time.Duration { return t.duration / 10 }
 
 // awaitSteadyState waits out the warm-up, and returns the number of acknowledged messages. Without an offered rate, it
-// also waits for maxBacklog acknowledgments, because a broker may serve its producers first.
+// also waits until a full backlog is acknowledged, because a broker may serve its producers first.
 func (t *pipelineTurn) awaitSteadyState(ctx context.Context) (acknowledged int) {
 	for wait := t.warmUp(); ctxtime.Sleep(ctx, wait); wait = pollInterval {
-		if _, acknowledged = t.progress(); t.offered > 0 || acknowledged >= maxBacklog {
+		if _, acknowledged = t.progress(); t.offered > 0 || acknowledged >= maxBacklog*t.copies {
 			break
 		}
 	}
@@ -128,19 +129,20 @@ func (t *pipelineTurn) produce(ctx, sending context.Context, producer bench.Prod
 func (t *pipelineTurn) nextBatch() (first int, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	first = len(t.arrivals)
+	first = len(t.arrivals) / t.copies
 	if t.offered > 0 && first >= t.dueBefore(t.warmUp()+t.duration) {
 		return 0, false
 	}
-	for range batchSize {
+	for range batchSize * t.copies {
 		t.arrivals = append(t.arrivals, notDelivered)
 	}
 	return first, true
 }
 
-func (t *pipelineTurn) consume(ctx context.Context, consumer bench.Consumer) {
+func (t *pipelineTurn) consume(ctx context.Context, consumer bench.Consumer, queue int) {
+	deliver := func(id uint64) { t.deliver(id, queue) }
 	for ctx.Err() == nil {
-		n, err := consumer(ctx, t.deliver)
+		n, err := consumer(ctx, deliver)
 		if err != nil {
 			t.fail(fmt.Errorf("consume: %w", err))
 		}
@@ -148,17 +150,17 @@ func (t *pipelineTurn) consume(ctx context.Context, consumer bench.Consumer) {
 	}
 }
 
-func (t *pipelineTurn) deliver(id uint64) {
+func (t *pipelineTurn) deliver(id uint64, queue int) {
 	now := time.Since(t.start)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	switch {
-	case id >= uint64(len(t.arrivals)):
+	switch i := int(id)*t.copies + queue; {
+	case id >= uint64(len(t.arrivals)/t.copies):
 		t.fail(fmt.Errorf("message %d was delivered but never sent", id))
-	case t.arrivals[id] != notDelivered:
+	case t.arrivals[i] != notDelivered:
 		t.fail(fmt.Errorf("message %d was delivered twice", id))
 	default:
-		t.arrivals[id] = now
+		t.arrivals[i] = now
 		t.deliveries++
 	}
 }
@@ -168,7 +170,8 @@ func (t *pipelineTurn) acknowledge(n int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	n = min(n, t.deliveries-t.acknowledged) // duplicate or unknown messages hold no token in t.credit
-	for range (t.acknowledged%batchSize + n) / batchSize {
+	perToken := batchSize * t.copies
+	for range (t.acknowledged%perToken + n) / perToken {
 		<-t.credit
 	}
 	t.acknowledged += n

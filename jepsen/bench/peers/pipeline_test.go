@@ -55,7 +55,7 @@ func (f *fakeBroker) run(t *testing.T, offered float64) (r turn.Result, err erro
 			return consumer(ctx, delivered)
 		}
 		p := bench.Pipeline{Producers: []bench.Producer{pushProducer(publish)}, Consumers: []bench.Consumer{paused}}
-		r, err = (&pipelineTurn{duration: d, offered: offered}).run(t.Context(), p, func(ctx context.Context) (turn.Usage, error) {
+		r, err = (&pipelineTurn{duration: d, offered: offered, copies: 1}).run(t.Context(), p, func(ctx context.Context) (turn.Usage, error) {
 			ctxtime.Sleep(ctx, d)
 			return turn.Usage{Elapsed: d}, nil
 		})

@@ -40,8 +40,8 @@ func pushLoad[M any](ctx context.Context, q pushQueue[M], w work, acknowledge fu
 	return load, nil
 }
 
-// pushPipeline connects separate producers and consumers.
-func pushPipeline[M any](ctx context.Context, q pushQueue[M], bodyOf func(M) []byte, acknowledge func([]M) error) (bench.Pipeline, error) {
+// pushPipeline connects separate producers and consumers. q stands for the given number of queues.
+func pushPipeline[M any](ctx context.Context, q pushQueue[M], queues int, bodyOf func(M) []byte, acknowledge func([]M) error) (bench.Pipeline, error) {
 	p := bench.Pipeline{Close: q.close}
 	for range producers {
 		publish, err := q.newPublisher()
@@ -50,7 +50,7 @@ func pushPipeline[M any](ctx context.Context, q pushQueue[M], bodyOf func(M) []b
 		}
 		p.Producers = append(p.Producers, pushProducer(publish))
 	}
-	for range pushConsumers {
+	for range pushConsumers * queues {
 		deliveries, err := q.subscribe(ctx)
 		if err != nil {
 			return bench.Pipeline{}, err

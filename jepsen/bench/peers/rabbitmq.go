@@ -83,28 +83,39 @@ func startPortMapper(ctx context.Context, s *site, port string) error {
 }
 
 func (r rabbitServer) load(ctx context.Context, w work, _ time.Duration) (_ bench.Load, err error) {
-	q := &rabbitQueue{url: r.url, name: rand.Text()}
+	q := &rabbitQueue{url: r.url}
 	defer closeOnError(q.close, &err)
-	if err := q.declare(r.site.nodes); err != nil {
+	if err := q.declare(1, r.site.nodes); err != nil {
 		return bench.Load{}, err
 	}
 	return pushLoad(ctx, q, w, func(d amqp.Delivery) error { return d.Ack(false) })
 }
 
-func (r rabbitServer) pipeline(ctx context.Context, _ time.Duration) (_ bench.Pipeline, err error) {
-	q := &rabbitQueue{url: r.url, name: rand.Text()}
+func (r rabbitServer) pipeline(ctx context.Context, _ time.Duration) (bench.Pipeline, error) {
+	return r.newPipeline(ctx, 1)
+}
+
+func (r rabbitServer) fanout(ctx context.Context, _ time.Duration) (bench.Pipeline, error) {
+	return r.newPipeline(ctx, fanoutQueues)
+}
+
+func (r rabbitServer) newPipeline(ctx context.Context, queues int) (_ bench.Pipeline, err error) {
+	q := &rabbitQueue{url: r.url}
 	defer closeOnError(q.close, &err)
-	if err := q.declare(r.site.nodes); err != nil {
+	if err := q.declare(queues, r.site.nodes); err != nil {
 		return bench.Pipeline{}, err
 	}
 	body := func(d amqp.Delivery) []byte { return d.Body }
 	ackMultiple := func(batch []amqp.Delivery) error { return batch[len(batch)-1].Ack(true) }
-	return pushPipeline(ctx, q, body, ackMultiple)
+	return pushPipeline(ctx, q, queues, body, ackMultiple)
 }
 
-// rabbitQueue is a quorum queue and its clients.
+// rabbitQueue is a quorum queue, or several behind a fanout exchange, and their clients.
 type rabbitQueue struct {
-	url, name   string
+	url         string
+	names       []string
+	exchange    string // empty for one queue, which the default exchange routes to by name
+	subscribers int
 	connections []*amqp.Connection
 	manager     *amqp.Channel
 }
@@ -118,17 +129,34 @@ func (q *rabbitQueue) connect() (*amqp.Channel, error) {
 	return conn.Channel()
 }
 
-func (q *rabbitQueue) declare(members int) (err error) {
+func (q *rabbitQueue) declare(queues, members int) (err error) {
 	if q.manager, err = q.connect(); err != nil {
 		return err
 	}
+	if queues > 1 {
+		q.exchange = rand.Text()
+		if err := q.manager.ExchangeDeclare(q.exchange, amqp.ExchangeFanout, true, false, false, false, nil); err != nil {
+			return fmt.Errorf("declare exchange: %w", err)
+		}
+	}
 	quorum := amqp.Table{"x-queue-type": "quorum", "x-quorum-initial-group-size": members}
-	if _, err := q.manager.QueueDeclare(q.name, true, false, false, false, quorum); err != nil {
-		return fmt.Errorf("declare queue: %w", err)
+	for range queues {
+		name := rand.Text()
+		if _, err := q.manager.QueueDeclare(name, true, false, false, false, quorum); err != nil {
+			return fmt.Errorf("declare queue: %w", err)
+		}
+		q.names = append(q.names, name)
+		if q.exchange == "" {
+			continue
+		}
+		if err := q.manager.QueueBind(name, "", q.exchange, false, nil); err != nil {
+			return fmt.Errorf("bind queue: %w", err)
+		}
 	}
 	return nil
 }
 
+// subscribe adds a consumer to each queue in turn.
 func (q *rabbitQueue) subscribe(context.Context) (<-chan amqp.Delivery, error) {
 	channel, err := q.connect()
 	if err != nil {
@@ -137,7 +165,9 @@ func (q *rabbitQueue) subscribe(context.Context) (<-chan amqp.Delivery, error) {
 	if err := channel.Qos(prefetch, 0, false); err != nil {
 		return nil, fmt.Errorf("set prefetch: %w", err)
 	}
-	deliveries, err := channel.Consume(q.name, "", false, false, false, false, nil)
+	name := q.names[q.subscribers%len(q.names)]
+	q.subscribers++
+	deliveries, err := channel.Consume(name, "", false, false, false, false, nil)
 	if err != nil {
 		return nil, fmt.Errorf("consume: %w", err)
 	}
@@ -159,7 +189,7 @@ func (q *rabbitQueue) publish(ctx context.Context, channel *amqp.Channel, bodies
 	confirms := make([]*amqp.DeferredConfirmation, len(bodies))
 	for i, body := range bodies {
 		message := amqp.Publishing{DeliveryMode: amqp.Persistent, Body: body}
-		if confirms[i], err = channel.PublishWithDeferredConfirm("", q.name, false, false, message); err != nil {
+		if confirms[i], err = channel.PublishWithDeferredConfirm(q.exchange, q.names[0], false, false, message); err != nil {
 			return err
 		}
 	}
@@ -171,10 +201,13 @@ func (q *rabbitQueue) publish(ctx context.Context, channel *amqp.Channel, bodies
 	return nil
 }
 
-// close deletes the queue and disconnects. It ignores errors, because a broken broker will fail its next run anyway.
+// close deletes the queues and disconnects. It ignores errors, because a broken broker will fail its next run anyway.
 func (q *rabbitQueue) close() {
-	if q.manager != nil {
-		_, _ = q.manager.QueueDelete(q.name, false, false, false)
+	for _, name := range q.names {
+		_, _ = q.manager.QueueDelete(name, false, false, false)
+	}
+	if q.exchange != "" {
+		_ = q.manager.ExchangeDelete(q.exchange, false, false)
 	}
 	deadline := time.Now().Add(timeout)
 	for _, conn := range q.connections {

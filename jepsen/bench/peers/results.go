@@ -94,7 +94,10 @@ func (p *panel) mark(r *row) string {
 
 // ratio returns Holdfast's value divided by a peer's, over the rounds that both completed.
 func (p *panel) ratio(peer *row, value func(sample) float64) string {
-	ours := p.row(holdfast.id)
+	return p.ratioOf(p.row(holdfast.id), peer, value)
+}
+
+func (p *panel) ratioOf(ours, peer *row, value func(sample) float64) string {
 	if ours == nil || ours == peer || p.overloaded(peer) {
 		return ""
 	}

@@ -26,7 +26,10 @@ func (s sqsServer) pipeline(ctx context.Context, d time.Duration) (bench.Pipelin
 	return bench.NewPipeline(ctx, o, pollConsumers)
 }
 
-type holdfastServer struct{ sqsServer }
+type holdfastServer struct {
+	sqsServer
+	raw bool // subscriptions use raw delivery instead of the default envelope
+}
 
 func startHoldfast(ctx context.Context, s *site) (server, error) {
 	h, err := turn.StartHoldfast(ctx, s.options.binary, s.dir, s.nodes)
@@ -34,7 +37,13 @@ func startHoldfast(ctx context.Context, s *site) (server, error) {
 		return nil, err
 	}
 	s.pids, s.undo = h.PIDs, append(s.undo, h.Kill)
-	return holdfastServer{sqsServer{h.Endpoints[0], s.options.client}}, nil
+	return holdfastServer{sqsServer: sqsServer{h.Endpoints[0], s.options.client}}, nil
+}
+
+func (h holdfastServer) fanout(ctx context.Context, d time.Duration) (bench.Pipeline, error) {
+	o := h.options(3 * d)
+	o.Connections, o.Queues = producers, fanoutQueues
+	return bench.NewFanout(ctx, o, pollConsumers, h.raw)
 }
 
 func (h holdfastServer) crossCheck(ctx context.Context, d time.Duration, _ float64) (string, float64, error) {

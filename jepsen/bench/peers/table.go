@@ -45,6 +45,9 @@ func (p *panel) writeThroughput(b *strings.Builder) {
 			r.name, r.rate(), p.mark(r), slices.Min(r.each(sample.Rate)), r.highestRate(), len(r.samples), p.ratio(r, sample.Rate),
 			r.median(sample.cost), r.median(sample.clientCost), 100*r.busy(), r.median(sample.syncTime))
 	}
+	if raw, rabbit := p.row(holdfastRaw.id), p.row(rabbitID); raw != nil && rabbit != nil {
+		fmt.Fprintf(b, "\nThe ratios above are for the default envelope. %s ÷ %s: %s.\n", raw.name, rabbit.name, p.ratioOf(raw, rabbit, sample.Rate))
+	}
 }
 
 func (p *panel) writeLatency(b *strings.Builder) {
