@@ -187,7 +187,7 @@ func (g *gateway) run(ctx context.Context, s *session, c raftfsm.Command, bodies
 	ends := began + g.group.timeout
 	p.expired.Reset(ends - g.elapsed())
 	var err error
-	if p.command, err = g.services.AppendCommand(p.command[:0], c, bodies); err != nil {
+	if p.command, err = g.services.AppendCommand(p.bufferFor(bodies), c, bodies); err != nil {
 		g.group.groupCommitter.recycle(p)
 		return raftfsm.Outcome{}, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"holdfast.internal/internal/lib/bufpool"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -26,8 +27,12 @@ const (
 	operationOverhead = 32
 	entryOverhead     = 16
 
-	// maxPooledCommand is the largest buffer kept for the next command.
+	// maxPooledCommand is the largest buffer that a proposal keeps for the next command. Larger ones are borrowed.
 	maxPooledCommand = 64 << 10
+
+	// bodyOverhead estimates the bytes that a command needs per body for its other fields. An underestimate only costs a
+	// copy of the command.
+	bodyOverhead = 1 << 10
 )
 
 // proposal is one command waiting to be committed. Proposals and their buffers are pooled, so a proposal must not be
@@ -42,8 +47,23 @@ type proposal struct {
 	done    chan struct{} // capacity 1; signaled once outcome and err are set
 	expired *time.Timer
 
+	borrowed []byte // from bufpool, or nil; command may alias it
+
 	outcome raftfsm.Outcome
 	err     error // nil, ErrNoLeader or ErrOutcomeUnknown
+}
+
+// bufferFor returns an empty buffer in which to encode a command with the given bodies. It is valid until p is recycled.
+func (p *proposal) bufferFor(bodies [][]byte) []byte {
+	size := 0
+	for _, body := range bodies {
+		size += bodyOverhead + len(body)
+	}
+	if size <= maxPooledCommand {
+		return p.command[:0]
+	}
+	p.borrowed = bufpool.Get(size)
+	return p.borrowed
 }
 
 // States of a proposal. A lane and the caller race to move it out of proposalWaiting with a compare-and-swap.
@@ -129,8 +149,9 @@ func (c *groupCommitter) take() *proposal {
 func (c *groupCommitter) recycle(p *proposal) {
 	p.expired.Stop()
 	p.outcome, p.err, p.held, p.origin = raftfsm.Outcome{}, nil, 0, raftfsm.Origin{}
-	if cap(p.command) > maxPooledCommand {
-		p.command = nil
+	if p.borrowed != nil || cap(p.command) > maxPooledCommand {
+		bufpool.Put(p.borrowed)
+		p.command, p.borrowed = nil, nil
 	}
 	p.state.Store(proposalWaiting)
 	c.pool.Put(p)

@@ -19,7 +19,7 @@ func (g *group) propose(ctx context.Context, c raftfsm.Command, bodies [][]byte)
 	p := g.groupCommitter.take()
 	p.expired.Reset(g.timeout)
 	var err error
-	if p.command, err = g.machine.Services().AppendCommand(p.command[:0], c, bodies); err != nil {
+	if p.command, err = g.machine.Services().AppendCommand(p.bufferFor(bodies), c, bodies); err != nil {
 		g.groupCommitter.recycle(p)
 		return raftfsm.Outcome{}, err
 	}

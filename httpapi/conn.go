@@ -13,8 +13,8 @@ import (
 	"github.com/valyala/fasthttp"
 	"golang.org/x/sys/unix"
 
-	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/httpapi/budget"
+	"holdfast.internal/internal/lib/bufpool"
 )
 
 // lingerTime is how long a closing connection keeps discarding input from its client. It equals the default time
@@ -166,7 +166,7 @@ func (c *conn) limitUnsent() {
 // responseSent releases the memory lease and the buffer that holdUntilSent took.
 func (c *conn) responseSent() {
 	c.releaseResponse()
-	awsapi.PutBuffer(c.responseBody)
+	bufpool.Put(c.responseBody)
 	c.responseBody = nil
 }
 

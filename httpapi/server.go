@@ -20,6 +20,7 @@ import (
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/httpapi/budget"
 	"holdfast.internal/internal/httpapi/servercert"
+	"holdfast.internal/internal/lib/bufpool"
 	"holdfast.internal/internal/services/iam/identityapi"
 	"holdfast.internal/internal/services/sns/snsapi"
 	"holdfast.internal/internal/services/sqs/sqsapi"
@@ -290,7 +291,7 @@ func (s *Server) exchange(ctx *fasthttp.RequestCtx) {
 		s.rejectUnreadable(ctx, head, err)
 	}
 	ctx.Request.ResetBody()
-	awsapi.PutBuffer(body)
+	bufpool.Put(body)
 	lease.Release()
 	// Give the response its own write deadline. Otherwise the HTTP server delays the response until it has also served
 	// the next pipelined request, which may be a long poll.

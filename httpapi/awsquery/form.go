@@ -10,6 +10,7 @@ import (
 	"unsafe"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/lib/bufpool"
 )
 
 const (
@@ -84,7 +85,8 @@ func (f *Form) Size() int {
 	return len(f.nodes)*int(unsafe.Sizeof(node{})) + len(f.index)*indexEntry
 }
 
-// Release drops all references to the request and frees buffers that have grown large.
+// Release drops all references to the request and recycles buffers that have grown large. It invalidates slices
+// returned by Bytes.
 func (f *Form) Release() {
 	clear(f.nodes)
 	f.nodes, f.index = f.nodes[:0], nil
@@ -92,6 +94,7 @@ func (f *Form) Release() {
 		f.nodes = nil
 	}
 	if cap(f.scratch) > keptBytes {
+		bufpool.Put(f.scratch)
 		f.scratch = nil
 	}
 }
@@ -100,6 +103,9 @@ func (f *Form) Release() {
 // until the next Reset. The error message may be shown to the client. After an error the form still holds the
 // parameters that could be parsed, so the caller can see what the client requested.
 func (f *Form) Add(query []byte) (unreadable error) {
+	if size := len(f.scratch) + len(query); size > cap(f.scratch) {
+		f.scratch = bufpool.Get(size) // the old buffer is not recycled, because earlier parameters refer to it
+	}
 	for len(query) > 0 {
 		var pair []byte
 		pair, query, _ = bytes.Cut(query, []byte{'&'})

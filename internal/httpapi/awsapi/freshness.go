@@ -76,11 +76,12 @@ func (r *Request) attempt(unreadable error) (refused bool, err error) {
 	return r.decision.denied, err
 }
 
-// startOver discards the response that the previous attempt has written.
+// startOver discards the records and the response that the previous attempt has written.
 func (r *Request) startOver() {
 	response := &r.HTTP.Response
 	response.SwapBody(r.dropResponse())
 	response.Header.Del(headerSignedHost)
+	r.records.reset()
 	r.index = 0
 }
 

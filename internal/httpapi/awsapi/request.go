@@ -76,7 +76,8 @@ var unknownAction = new(Action)
 // Context returns a context that is canceled when the server aborts all its requests.
 func (r *Request) Context() context.Context { return r.server.context }
 
-// Buffer returns an empty slice with capacity for n bytes, for a body that is given to Do.
+// Buffer returns an empty slice with capacity for n bytes, for a body that is given to Do. It is valid until the
+// action returns.
 func (r *Request) Buffer(n int) []byte { return r.records.take(n) }
 
 // Header names, in the HTTP server's canonical spelling, and common header values.

@@ -7,6 +7,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"holdfast.internal/internal/httpapi/budget"
+	"holdfast.internal/internal/lib/bufpool"
 )
 
 // Conn is the connection that a body is read from.
@@ -27,8 +28,8 @@ type bodyReader struct {
 	lease *budget.Lease // nil while buf is at most freeBody
 }
 
-// ReadBody replaces the body stream of a request with its content. The caller must recycle the
-// buffer and release the lease, also after an error. The lease is nil for a body of at most freeBody.
+// ReadBody replaces the body stream of a request with its content. The caller must pass the buffer
+// to bufpool.Put and release the lease, also after an error. The lease is nil for a body of at most freeBody.
 func (s *Server) ReadBody(ctx *fasthttp.RequestCtx, c Conn, limit int) ([]byte, *budget.Lease, error) {
 	stream, h := ctx.RequestBodyStream(), &ctx.Request.Header
 	if stream == nil {
@@ -75,13 +76,13 @@ func (b *bodyReader) grow() error {
 	if most < 0 {
 		most = b.limit + 1 // the extra byte detects a body over the limit
 	}
-	size := bufferSize(min(max(2*cap(b.buf), freeBody), most))
+	size := bufpool.Capacity(min(max(2*cap(b.buf), freeBody), most))
 	if size > freeBody && !b.charge(size) {
 		return ErrRequestMemory
 	}
 	old := b.buf
-	b.buf = append(getBuffer(size), old...)
-	PutBuffer(old)
+	b.buf = append(bufpool.Get(size), old...)
+	bufpool.Put(old)
 	return nil
 }
 

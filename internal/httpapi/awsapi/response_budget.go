@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/internal/httpapi/budget"
+	"holdfast.internal/internal/lib/bufpool"
 	"holdfast.internal/sqs"
 )
 
@@ -94,10 +95,10 @@ func (r *Request) growResponse(messages []cluster.Message) {
 	}
 	if r.response != nil {
 		// Escapes can exceed what was reserved. The messages are returned even if the wait times out.
-		r.server.resize(r.response, contents+size)
+		r.server.resize(r.response, contents+bufpool.Capacity(size))
 	}
 	r.dropResponse()
-	r.beginResponse(getBuffer(size))
+	r.beginResponse(bufpool.Get(size))
 }
 
 // escapeOverhead estimates how much longer a text becomes in a response.
