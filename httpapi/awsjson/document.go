@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/lib/bufpool"
 )
 
 const (
@@ -98,7 +99,8 @@ func (d *Document) parse(body []byte, limit int) (wire.Input, error) {
 // Size returns the bytes of memory used by the parsed values, excluding their text.
 func (d *Document) Size() int { return len(d.values) * int(unsafe.Sizeof(value{})) }
 
-// Release drops all references to the request and frees buffers that have grown large.
+// Release drops all references to the request and recycles buffers that have grown large. It invalidates slices
+// returned by Bytes.
 func (d *Document) Release() {
 	d.data, d.err = nil, nil
 	clear(d.values)
@@ -107,6 +109,7 @@ func (d *Document) Release() {
 		d.values = nil
 	}
 	if cap(d.scratch) > keptBytes {
+		bufpool.Put(d.scratch)
 		d.scratch = nil
 	}
 }
@@ -273,6 +276,9 @@ func (d *Document) parseString() ([]byte, error) {
 		return d.data[from : d.at-1 : d.at-1], nil
 	}
 	start := len(d.scratch)
+	if rest := len(d.data) - from; start == 0 && cap(d.scratch) < rest {
+		d.scratch = bufpool.Get(rest) // enough for all strings, because unescaping only shortens them
+	}
 	d.scratch = append(d.scratch, d.data[from:d.at]...)
 	for d.at < len(d.data) {
 		switch c := d.data[d.at]; {

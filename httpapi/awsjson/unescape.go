@@ -6,32 +6,24 @@ import (
 	"unicode/utf8"
 )
 
-// unescape decodes the escape sequence at the current position and appends the result to d.scratch. A lone surrogate is
-// encoded as three bytes, which are not valid UTF-8.
+// unescape decodes the escape sequence at the current position and appends the result to d.scratch. It may go on to
+// decode some of the text that follows. A lone surrogate is encoded as three bytes, which are not valid UTF-8.
 func (d *Document) unescape() error {
 	if d.at+1 >= len(d.data) {
 		return errSyntax
 	}
-	c := d.data[d.at+1]
+	letter := d.data[d.at+1]
 	d.at += 2
-	switch c {
-	case '"', '\\', '/':
-	case 'b':
-		c = '\b'
-	case 'f':
-		c = '\f'
-	case 'n':
-		c = '\n'
-	case 'r':
-		c = '\r'
-	case 't':
-		c = '\t'
-	case 'u':
+	if letter == 'u' {
 		return d.unescapeUnicode()
-	default:
+	}
+	c := unescapedBytes[letter]
+	if c == 0 {
 		return errSyntax
 	}
-	d.scratch = append(d.scratch, c)
+	var rest []byte
+	d.scratch, rest = unescapeBlocks(append(d.scratch, c), d.data[d.at:])
+	d.at = len(d.data) - len(rest)
 	return nil
 }
 

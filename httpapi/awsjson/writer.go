@@ -190,7 +190,7 @@ func AppendString(dst []byte, s string) []byte {
 	return append(append(dst, s[from:]...), '"')
 }
 
-// appendBytes is like AppendString, but scans eight bytes at a time, which suits long text.
+// appendBytes is like AppendString, but works on many bytes at a time, which suits long text.
 func appendBytes(dst, s []byte) []byte {
 	if !utf8.Valid(s) {
 		s = bytes.ToValidUTF8(s, []byte("\uFFFD"))
@@ -202,21 +202,14 @@ func appendBytes(dst, s []byte) []byte {
 		if n == len(s) {
 			return append(dst, '"')
 		}
-		dst = appendEscape(dst, s[n])
-		s = s[n+1:]
+		dst, s = escapeBlocks(appendEscape(dst, s[n]), s[n+1:])
 	}
 }
 
+// appendEscape appends the escape sequence for a quote, backslash or control character.
 func appendEscape(dst []byte, c byte) []byte {
-	switch c {
-	case '"', '\\':
-		return append(dst, '\\', c)
-	case '\n':
-		return append(dst, '\\', 'n')
-	case '\r':
-		return append(dst, '\\', 'r')
-	case '\t':
-		return append(dst, '\\', 't')
+	if letter := escapeLetters[c]; letter != 0 {
+		return append(dst, '\\', letter)
 	}
 	const digits = "0123456789abcdef"
 	return append(dst, '\\', 'u', '0', '0', digits[c>>4], digits[c&15])
