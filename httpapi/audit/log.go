@@ -9,6 +9,8 @@ import (
 	"log/slog"
 	"sync"
 	"time"
+
+	"holdfast.internal/internal/lib/bufpool"
 )
 
 // Config configures a Log.
@@ -26,6 +28,17 @@ const (
 	// flood of other events cannot crowd them out.
 	maxBacklog = 16 << 20
 
+	// A successful data event waits up to dataDelay for others to share its write, which opens and closes the file.
+	// Any other event, or a backlog of dataBatch bytes, ends the wait.
+	dataDelay = 10 * time.Millisecond
+	dataBatch = 256 << 10
+
+	// keptBacklog is the largest backlog buffer, in bytes, that is reused after a write.
+	keptBacklog = 1 << 20
+
+	// usualLine is enough bytes for most lines.
+	usualLine = 2 << 10
+
 	// retryEvery is the interval at which a failed write is retried and omitted events are reported.
 	retryEvery = time.Second
 
@@ -38,11 +51,13 @@ type Log struct {
 	config  Config
 	out     io.Writer
 	wake    chan struct{}
+	delay   *time.Timer // fires when data events have waited for dataDelay
 	closing chan struct{}
 	closed  chan struct{}
 
 	mu         sync.Mutex
 	backlog    []byte // unwritten lines; out.Write may be reading a prefix of them
+	delaying   bool   // delay is running
 	strangers  strangers
 	counts     Counts
 	told       Counts    // counts when the last gap was reported
@@ -72,6 +87,8 @@ func New(out io.Writer, c Config) *Log {
 		c.Now = time.Now //nolint:forbidigo // the default of the injected clock
 	}
 	l := &Log{config: c, out: out, wake: make(chan struct{}, 1), closing: make(chan struct{}), closed: make(chan struct{})}
+	l.delay = time.NewTimer(dataDelay)
+	l.delay.Stop()
 	go l.run()
 	return l
 }
@@ -87,7 +104,8 @@ func (l *Log) Record(e *Event) {
 	if !l.Takes(e.Data, refused) || refused && e.Identity.Type == Unknown && !l.admitStranger(e.Address) {
 		return
 	}
-	line, room := e.line(), maxBacklog
+	line, room := e.appendLine(bufpool.Get(usualLine)), maxBacklog
+	defer bufpool.Put(line)
 	if refused || e.Data || e.ReadOnly {
 		room /= 2
 	}
@@ -98,7 +116,14 @@ func (l *Log) Record(e *Event) {
 		return
 	}
 	l.backlog = append(l.backlog, line...)
-	if l.err == nil {
+	switch {
+	case l.err != nil: // the write is retried after retryEvery
+	case e.Data && !refused && len(l.backlog) < dataBatch:
+		if !l.delaying {
+			l.delaying = true
+			l.delay.Reset(dataDelay)
+		}
+	default:
 		select {
 		case l.wake <- struct{}{}:
 		default: // a wake-up is already pending
@@ -159,6 +184,9 @@ func (l *Log) run() {
 		case <-l.wake:
 			l.flush()
 			continue
+		case <-l.delay.C:
+			l.flush()
+			continue
 		case <-retry.C:
 		case <-l.closing:
 			last = true
@@ -172,6 +200,8 @@ func (l *Log) run() {
 // flush writes the backlog and reports whether it succeeded. Unwritten lines stay in the backlog.
 func (l *Log) flush() bool {
 	l.mu.Lock()
+	l.delay.Stop()
+	l.delaying = false
 	lines, failing := l.backlog, l.err != nil
 	if len(lines) == 0 {
 		l.mu.Unlock()
@@ -185,7 +215,7 @@ func (l *Log) flush() bool {
 
 	l.mu.Lock()
 	l.counts.Written += written
-	l.backlog, l.writeBegan, l.err = l.backlog[n:], time.Time{}, err
+	l.backlog, l.writeBegan, l.err = dropWritten(l.backlog, n), time.Time{}, err
 	l.mu.Unlock()
 
 	switch {
@@ -195,6 +225,14 @@ func (l *Log) flush() bool {
 		l.config.Logger.Info("audit log is being written again")
 	}
 	return err == nil
+}
+
+// dropWritten removes the first n bytes of a backlog.
+func dropWritten(backlog []byte, n int) []byte {
+	if n > 0 && cap(backlog) > keptBacklog {
+		return append([]byte(nil), backlog[n:]...)
+	}
+	return backlog[:copy(backlog, backlog[n:])]
 }
 
 // noteGap appends an EventsOmitted event that counts the events dropped since the previous gap, and reports whether any
@@ -210,7 +248,7 @@ func (l *Log) noteGap() bool {
 		Time: l.config.Now(), Source: OwnSource, Name: "EventsOmitted", Identity: Identity{Type: AWSService},
 		Response: map[string]any{"lost": lost, "suppressed": suppressed},
 	}
-	l.backlog, l.told = append(l.backlog, gap.line()...), l.counts
+	l.backlog, l.told = gap.appendLine(l.backlog), l.counts
 	return true
 }
 

@@ -44,13 +44,13 @@ func TestLine(t *testing.T) {
 		ErrorMessage: "not smtp://u:hunter2@mail",
 		Request:      map[string]any{"a": map[string]any{"b": []string{"https://u:@/ hunter2@host/p?code=hunter2"}}, "policy": `["https://a","b@c"]`},
 	}
-	line := string(e.line())
+	line := string(e.appendLine(nil))
 	wantParts(t, line, `{"eventVersion":"1.09","eventTime":"2023-11-14T22:13:20Z"`, `https://****@host/p`, `https://a\",\"b@c`, `"eventCategory":"Management"`)
 	if strings.Contains(line, "hunter2") || strings.Count(line, "\n") != 1 || len(line) > 2000 {
 		t.Errorf("got %s, want one short line without the password", line)
 	}
 	e.Request[strings.Repeat("k", maxLine)] = 1
-	wantParts(t, string(e.line()), `"eventName":"Subscribe"`, `"requestParameters":{"omitted":true,"policy":`)
+	wantParts(t, string(e.appendLine(nil)), `"eventName":"Subscribe"`, `"requestParameters":{"omitted":true,"policy":`)
 }
 
 func TestDataEvents(t *testing.T) {
@@ -62,6 +62,69 @@ func TestDataEvents(t *testing.T) {
 		if err := l.Close(t.Context()); err != nil || l.Status().Written != want {
 			t.Errorf("data %v: got %+v, %v, want %d written", data, l.Status(), err, want)
 		}
+	}
+}
+
+func TestOnlySuccessfulDataEventsWaitForABatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := New(&disk{}, Config{Data: true})
+		var recorded uint64
+		record := func(e Event) { l.Record(&e); recorded++ }
+		wantWaiting := func(when string, want uint64) {
+			t.Helper()
+			synctest.Wait()
+			if got := recorded - l.Status().Written; got != want {
+				t.Errorf("%s: got %d events waiting, want %d", when, got, want)
+			}
+		}
+		for range 2 {
+			record(Event{Data: true})
+			time.Sleep(dataDelay - 1)
+			record(Event{Data: true})
+			wantWaiting("within the delay", 2)
+			time.Sleep(1)
+			wantWaiting("after the delay of the first event", 0)
+		}
+		for _, urgent := range []Event{{Name: "DeleteQueue"}, {Name: "ListQueues", ReadOnly: true}, {Name: "SendMessage", Data: true, ErrorCode: "AccessDenied"}} {
+			record(Event{Data: true})
+			record(urgent)
+			wantWaiting("after "+urgent.Name, 0)
+		}
+		for range dataBatch / maxValue {
+			record(Event{Data: true, Request: map[string]any{"a": strings.Repeat("x", maxValue)}})
+		}
+		wantWaiting("with a full batch", 0)
+		record(Event{Data: true})
+		began := time.Now()
+		if err := l.Close(t.Context()); err != nil || time.Since(began) > 0 {
+			t.Errorf("close: got %v after %v, want no error and no delay", err, time.Since(began))
+		}
+		wantWaiting("after Close", 0)
+	})
+}
+
+func TestEventsRecordedDuringAWriteAreKept(t *testing.T) {
+	for _, large := range []int{0, keptBacklog / maxValue} {
+		synctest.Test(t, func(t *testing.T) {
+			d := disk{hang: make(chan struct{})}
+			l := New(&d, Config{Data: true})
+			l.Record(&Event{Name: "First"})
+			synctest.Wait()
+			for range large {
+				l.Record(&Event{Request: map[string]any{"a": strings.Repeat("x", maxValue)}})
+			}
+			l.Record(&Event{Name: "Last", Data: true})
+			close(d.hang)
+			time.Sleep(dataDelay)
+			synctest.Wait()
+			lines := strings.Split(strings.TrimSuffix(d.String(), "\n"), "\n")
+			if len(lines) != large+2 || cap(l.backlog) > keptBacklog {
+				t.Errorf("got %d lines and a buffer of %d bytes, want %d and at most %d", len(lines), cap(l.backlog), large+2, keptBacklog)
+			}
+			wantParts(t, lines[0], `"First"`)
+			wantParts(t, lines[len(lines)-1], `"Last"`)
+			l.Close(t.Context())
+		})
 	}
 }
 

@@ -78,14 +78,20 @@ func (p Parameters) KeyID(name string) {
 
 // List logs a string list parameter under the given name. It logs nothing for data events.
 func (p Parameters) List(name string, l wire.List) {
-	if texts, _ := p.r.In.Texts(l); len(texts) > 0 && !p.r.Action.Data {
+	if p.r.Action.Data {
+		return
+	}
+	if texts, _ := p.r.In.Texts(l); len(texts) > 0 {
 		p.values[name] = texts
 	}
 }
 
 // Map is like List for a string map parameter.
 func (p Parameters) Map(name string, m wire.Map) {
-	if pairs, _ := p.r.In.TextMap(m); len(pairs) > 0 && !p.r.Action.Data {
+	if p.r.Action.Data {
+		return
+	}
+	if pairs, _ := p.r.In.TextMap(m); len(pairs) > 0 {
 		values := make(map[string]any, len(pairs))
 		for _, pair := range pairs {
 			values[pair.Key] = pair.Value
