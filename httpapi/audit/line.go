@@ -21,7 +21,7 @@ const (
 // appendLine appends the event as one JSON line. An oversized event keeps its short string parameters, so that a client
 // cannot hide the resources it named by padding the request.
 func (e *Event) appendLine(dst []byte) []byte {
-	id, l := wire.RandomUUID(), line{buf: dst}
+	id, l := wire.RandomUUID(), lineEncoder{buf: dst}
 	l.event(e, id)
 	if l.failed || len(l.buf)-len(dst) > maxLine {
 		short := *e
@@ -32,16 +32,16 @@ func (e *Event) appendLine(dst []byte) []byte {
 	return append(l.buf, '\n')
 }
 
-// line encodes an event as encoding/json would, after cleaning its texts. Reflection, and the cleaned copies of the maps
-// that it needs, would be much of the CPU time of a data event.
+// lineEncoder encodes an event as encoding/json would, after cleaning its texts. Reflection, and the cleaned copies of
+// the maps that it needs, would be much of the CPU time of a data event.
 //
 // Methods that take a prefix append it verbatim. It is the separator and the name that precede the value.
-type line struct {
+type lineEncoder struct {
 	buf    []byte
 	failed bool // a value cannot be encoded
 }
 
-func (l *line) event(e *Event, id [16]byte) {
+func (l *lineEncoder) event(e *Event, id [16]byte) {
 	l.raw(`{"eventVersion":"1.09","eventTime":"`)
 	l.buf = e.Time.UTC().AppendFormat(l.buf, time.RFC3339)
 	l.text(`","eventSource":`, e.Source)
@@ -73,7 +73,7 @@ func (l *line) event(e *Event, id [16]byte) {
 	l.raw("}")
 }
 
-func (l *line) identity(prefix string, who *Identity) {
+func (l *lineEncoder) identity(prefix string, who *Identity) {
 	l.raw(prefix)
 	l.text(`{"type":`, string(who.Type))
 	l.optional(`,"principalId":`, who.PrincipalID)
@@ -85,7 +85,7 @@ func (l *line) identity(prefix string, who *Identity) {
 }
 
 // resources appends nothing if there are none.
-func (l *line) resources(prefix string, resources []Resource) {
+func (l *lineEncoder) resources(prefix string, resources []Resource) {
 	if len(resources) == 0 {
 		return
 	}
@@ -102,7 +102,7 @@ func (l *line) resources(prefix string, resources []Resource) {
 }
 
 // object appends the members in the order of their names, or null if there are none.
-func (l *line) object(prefix string, values map[string]any) {
+func (l *lineEncoder) object(prefix string, values map[string]any) {
 	l.raw(prefix)
 	if len(values) == 0 {
 		l.raw("null")
@@ -121,7 +121,7 @@ func (l *line) object(prefix string, values map[string]any) {
 	l.raw("}")
 }
 
-func (l *line) value(prefix string, value any) {
+func (l *lineEncoder) value(prefix string, value any) {
 	l.raw(prefix)
 	switch v := value.(type) {
 	case string:
@@ -142,7 +142,7 @@ func (l *line) value(prefix string, value any) {
 }
 
 // optional is like text, but appends nothing if the text is empty.
-func (l *line) optional(prefix, text string) {
+func (l *lineEncoder) optional(prefix, text string) {
 	if text != "" {
 		l.text(prefix, text)
 	}
@@ -156,7 +156,7 @@ var verbatim = func() (table [256]bool) {
 	return table
 }()
 
-func (l *line) text(prefix, text string) {
+func (l *lineEncoder) text(prefix, text string) {
 	l.raw(prefix)
 	for i := range len(text) {
 		if !verbatim[text[i]] {
@@ -167,12 +167,12 @@ func (l *line) text(prefix, text string) {
 	l.buf = append(append(append(l.buf, '"'), text...), '"')
 }
 
-func (l *line) marshal(value any) {
+func (l *lineEncoder) marshal(value any) {
 	encoded, err := json.Marshal(value)
 	l.buf, l.failed = append(l.buf, encoded...), l.failed || err != nil
 }
 
-func (l *line) raw(text string) { l.buf = append(l.buf, text...) }
+func (l *lineEncoder) raw(text string) { l.buf = append(l.buf, text...) }
 
 // separator returns what precedes the element with index i of an array or object.
 func separator(i int) string {

@@ -76,7 +76,7 @@ func TestLineAgreesWithEncodingJSON(t *testing.T) {
 		if r.IntN(4) == 0 {
 			record.Identity.Type, record.Type = AWSService, "AwsServiceEvent"
 		}
-		var got line
+		var got lineEncoder
 		got.event(&record.Event, id)
 		if want, err := json.Marshal(record); err != nil || string(got.buf) != string(want) {
 			t.Fatalf("got  %s\nwant %s, %v", got.buf, want, err)

@@ -23,7 +23,7 @@ const (
 	classesPerDoubling = 1 << stepBits
 )
 
-// pools has one pool per size class. They hold *[]byte up to maxSmall, and weak.Pointer[[]byte] above it.
+// pools has one pool per size class. They hold *[]byte up to maxSmall, and *weak.Pointer[[]byte] above it.
 var pools [smallBits + 1 + (pooledBits-smallBits)*classesPerDoubling]sync.Pool
 
 // classOf returns the pool and the capacity of buffers for size bytes. The pool is nil if they are not pooled.
@@ -54,7 +54,7 @@ func Get(size int) []byte {
 		switch idle := pool.Get().(type) {
 		case *[]byte:
 			return *idle
-		case weak.Pointer[[]byte]:
+		case *weak.Pointer[[]byte]:
 			if buf := idle.Value(); buf != nil {
 				return *buf
 			}
@@ -72,6 +72,6 @@ func Put(buf []byte) {
 	case capacity <= maxSmall:
 		pool.Put(new(buf[:0]))
 	default:
-		pool.Put(weak.Make(new(buf[:0])))
+		pool.Put(new(weak.Make(new(buf[:0]))))
 	}
 }
