@@ -139,6 +139,7 @@ type raftMachine struct {
 	most      atomic.Int64 // longest pause caused by a snapshot, in ns
 
 	snapshotTimer snapshotTimer
+	fanOuts       chan struct{} // capacity 1; see signalFanOuts
 
 	calls      atomic.Uint64 // counts the start and the end of each call from raft, so it is odd during one
 	restoring  atomic.Bool   // a call of Restore is in progress
@@ -179,6 +180,7 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 		m.failed(err)
 		select {}
 	}
+	m.signalFanOuts()
 	return applied
 }
 

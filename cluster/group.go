@@ -116,6 +116,7 @@ func openGroup(c groupConfig) (*group, error) {
 		groupConfig: c,
 		guarded: &raftMachine{
 			Machine: c.machine, committed: c.stores.Committed, snapshots: c.stores.Snapshots, elapsed: c.elapsed, failed: c.failed, fatal: c.fatal,
+			fanOuts: make(chan struct{}, 1),
 		},
 		stable:    &haltingStable{StableStore: c.stores.Stable, elapsed: c.elapsed, failed: c.failed},
 		admission: &admission{pending: c.stores.Bodies.Pending},

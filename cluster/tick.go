@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"time"
 
+	"holdfast.internal/internal/lib/ctxtime"
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/raftfsm"
 )
 
@@ -25,24 +27,38 @@ type tickProposer struct {
 }
 
 func (p *tickProposer) run(ctx context.Context) {
-	timer := time.NewTimer(tickInterval)
-	defer timer.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-timer.C:
-		}
-		timer.Reset(p.work(ctx))
+	for delay := (tickDelay{most: tickInterval}); delay.sleep(ctx, p.group.guarded.fanOuts); {
+		delay = p.work(ctx)
 	}
 }
 
-// work proposes ticks while work is due, and returns the delay until the next check. After a failure, it returns
-// tickInterval even if work is still due.
-func (p *tickProposer) work(ctx context.Context) time.Duration {
+// tickDelay bounds the time until the next check for due work. If the bounds conflict, least applies.
+type tickDelay struct{ least, most time.Duration }
+
+// afterFailedTick keeps a recurring failure from filling the log, even if work is still due.
+var afterFailedTick = tickDelay{tickInterval, tickInterval}
+
+// sleep waits for d.least, and then for the rest of d.most or for a signal on fanOuts. It returns false if ctx is done.
+func (d tickDelay) sleep(ctx context.Context, fanOuts <-chan struct{}) bool {
+	latest := time.NewTimer(d.most)
+	defer latest.Stop()
+	if !ctxtime.Sleep(ctx, d.least) {
+		return false
+	}
+	select {
+	case <-ctx.Done():
+		return false
+	case <-latest.C:
+	case <-fanOuts:
+	}
+	return true
+}
+
+// work proposes ticks while work is due, and returns the delay until the next check.
+func (p *tickProposer) work(ctx context.Context) tickDelay {
 	for {
 		if wait := p.wait(); wait > 0 {
-			return max(wait, tickGap)
+			return tickDelay{tickGap, wait}
 		}
 		outcome, err := p.group.propose(ctx, p.command(), nil)
 		if err == nil {
@@ -50,7 +66,17 @@ func (p *tickProposer) work(ctx context.Context) time.Duration {
 		}
 		if err != nil {
 			p.log.Debug("tick was not applied", "err", err)
-			return tickInterval
+			return afterFailedTick
+		}
+	}
+}
+
+// signalFanOuts wakes the tick proposer if fan-outs are unfinished, so that their messages do not wait for tickInterval.
+func (m *raftMachine) signalFanOuts() {
+	if m.Usage()[usage.Unfinished].Count > 0 {
+		select {
+		case m.fanOuts <- struct{}{}:
+		default:
 		}
 	}
 }

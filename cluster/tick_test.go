@@ -156,6 +156,48 @@ func putAdmittedEvent(t *testing.T, n *Node, detailSize int) {
 	}
 }
 
+// Otherwise every event on a large bus, and every publish to a large topic, would wait for the periodic check.
+func TestUnfinishedFanOutContinuesAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		config := bubbleConfig()
+		config.Services = simServices
+		n := start(t, config)
+		createBusRules(t, n)
+		for events := 1; events <= 3; events++ {
+			putAdmittedEvent(t, n, 1)
+			time.Sleep(2 * tickGap)
+			synctest.Wait()
+			if got := do(t, n, sqs.GetQueueAttributes{Queue: queue}).Result.(sqs.GetQueueAttributesResult).Visible; got != events*busRules {
+				t.Fatalf("got %d messages after %v, want %d", got, 2*tickGap, events*busRules)
+			}
+		}
+	})
+}
+
+func TestTickProposerIgnoresFanOutsDuringItsMinimumDelay(t *testing.T) {
+	for _, tt := range []struct {
+		name     string
+		delay    tickDelay
+		signaled bool
+		want     time.Duration
+	}{
+		{"no fan-outs", tickDelay{tickGap, tickInterval}, false, tickInterval},
+		{"work due within the gap", tickDelay{tickGap, time.Millisecond}, false, tickGap},
+		{"fan-outs", tickDelay{tickGap, tickInterval}, true, tickGap},
+		{"fan-outs after a failed tick", afterFailedTick, true, tickInterval},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			fanOuts, began := make(chan struct{}, 1), time.Now()
+			if tt.signaled {
+				fanOuts <- struct{}{}
+			}
+			if ok := tt.delay.sleep(t.Context(), fanOuts); !ok || time.Since(began) != tt.want {
+				t.Errorf("%s: got %t after %v, want true after %v", tt.name, ok, time.Since(began), tt.want)
+			}
+		})
+	}
+}
+
 // Each transformed copy of an event is stored, so one accepted event can need gigabytes.
 func TestAcceptedEventWaitsOnlyBelowHalfOfTheReserve(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
