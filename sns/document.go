@@ -70,11 +70,21 @@ type span struct {
 func (s span) empty() bool { return s.from >= s.to }
 func (s span) len() int    { return int(s.to - s.from) }
 
-// find returns the values of a path.
+// find returns the values of a path, and charges for the lookup.
 func (d *document) find(names []string) span {
+	d.examined += lookupCost(names)
+	return d.valuesAt(names)
+}
+
+// lookupCost returns the bytes examined that are charged for finding a path.
+func lookupCost(names []string) (examined int) {
 	for _, name := range names {
-		d.examined += nameCost + len(name)
+		examined += nameCost + len(name)
 	}
+	return examined
+}
+
+func (d *document) valuesAt(names []string) span {
 	path, ok := d.paths.find(names)
 	if !ok {
 		return span{}

@@ -9,6 +9,7 @@ type evaluation struct {
 	results         []conditionResult // indexed by conditions.index
 	bits            []uint64          // backing storage for the valueSets in results
 
+	spans []span  // scratch space for patternMatch.found
 	parts []part  // scratch space for branch.matchesConsistently
 	inner []int32 // scratch space for document.enter
 

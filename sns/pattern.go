@@ -30,6 +30,9 @@ type EventPattern struct {
 	branches []branch
 	lists    int // number of distinct condition lists across all branches
 	size     int
+
+	// Every match is charged for looking up all keys, although most mismatches need only the first few.
+	lookupSteps, lookupBytes int32
 }
 
 // ParseEventPattern compiles an event pattern. Any error has type *Error.
@@ -53,6 +56,10 @@ func ParseEventPattern(text string) (*EventPattern, error) {
 		return nil, Invalid(ReasonEventPatternBranches, maxBranches)
 	}
 	p := &EventPattern{keys: e.names}
+	for _, key := range p.keys {
+		p.lookupSteps += int32(1 + len(key)/namesPerWork)
+		p.lookupBytes += int32(lookupCost(key))
+	}
 	for _, s := range e.expand() {
 		if len(p.branches)+s.branchCount() > maxBranches {
 			return nil, Invalid(ReasonEventPatternBranches, maxBranches)
@@ -121,11 +128,9 @@ func (s slots) branchCount() int {
 // and not matched, past maxPatternSteps. The document holds scratch space, so it must not be used concurrently.
 func (p *EventPattern) match(d *document, excluded keySet) (matched, decided bool, steps int) {
 	d.begin(p.lists, unlimited)
-	m := patternMatch{document: d, steps: 1}
-	for i, key := range p.keys {
-		m.found[i] = d.find(key)
-		m.steps += 1 + len(key)/namesPerWork
-	}
+	d.examined += int(p.lookupBytes)
+	d.spans = slices.Grow(d.spans[:0], len(p.keys))[:len(p.keys)]
+	m := patternMatch{document: d, keys: p.keys, found: d.spans, steps: 1 + int(p.lookupSteps)}
 	for i := 0; i < len(p.branches) && !matched && !m.exhausted; i++ {
 		matched = m.branch(&p.branches[i], excluded)
 	}
@@ -135,9 +140,20 @@ func (p *EventPattern) match(d *document, excluded keySet) (matched, decided boo
 // patternMatch holds the state of matching one pattern against one document.
 type patternMatch struct {
 	*document
-	found     [maxPatternKeys]span
+	keys      [][]string
+	found     []span // values of each key; valid only for the keys in lookedUp
+	lookedUp  keySet
 	steps     int
 	exhausted bool
+}
+
+// lookUp returns the values of a key, and records them in m.found.
+func (m *patternMatch) lookUp(key int) span {
+	if m.lookedUp&(1<<key) == 0 {
+		m.lookedUp |= 1 << key
+		m.found[key] = m.valuesAt(m.keys[key])
+	}
+	return m.found[key]
 }
 
 // spend charges for steps before they are taken, and reports whether the total stays within maxPatternSteps.
@@ -161,7 +177,10 @@ func (m *patternMatch) branch(b *branch, excluded keySet) bool {
 			return false
 		}
 	}
-	nested, possible := b.nestedKeys(m.found[:])
+	for key := range b.absent.all() {
+		m.lookUp(key)
+	}
+	nested, possible := b.nestedKeys(m.found)
 	if !possible || nested == 0 {
 		return possible
 	}
@@ -173,14 +192,14 @@ func (m *patternMatch) branch(b *branch, excluded keySet) bool {
 	case !m.spend(steps):
 		return false
 	case bits.OnesCount64(uint64(nested)) > maxFilterKeys:
-		return b.matchesInOneElement(m.document, m.found[:], nested)
+		return b.matchesInOneElement(m.document, m.found, nested)
 	}
-	return b.matchesConsistently(m.document, m.found[:], nested)
+	return b.matchesConsistently(m.document, m.found, nested)
 }
 
 // term reports whether t matches. Conditions that several branches share are charged only on first use.
 func (m *patternMatch) term(t term) bool {
-	c, values := t.conditions, m.found[t.key]
+	c, values := t.conditions, m.lookUp(t.key)
 	return (m.results[c.index].known || m.spend(c.steps(values))) && m.matchesAny(c, values)
 }
 

@@ -65,15 +65,14 @@ func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool)
 			done = false
 			break
 		}
-		full := f.followsOlderEvent(sub) || s.mustWait(f.limitsAt(at), t, sub.target(), f.forwarded)
-		if full && (f.waitsFor == sub.number || at.Version < boundsVersion) {
+		if (f.waitsFor == sub.number || at.Version < boundsVersion) && s.isBlocked(at, t, sub, f) {
 			done = false
 			break
 		}
 		if event == nil {
 			event = &target.Event{JSON: f.stored.Message.Text, IngestedAt: f.stored.At, Number: f.body}
 		}
-		if *left--; !s.offerEvent(at, t, sub, f, event, full, left) {
+		if *left--; !s.offerEvent(at, t, sub, f, event, left) {
 			f.waitsFor, done = sub.number, false
 			break
 		}
@@ -88,9 +87,15 @@ func (s *State) fanEvent(at *Moment, t *topic, f *fanOut, left *int) (done bool)
 	return done
 }
 
+// isBlocked reports whether an event would have to wait at a target. It is read-only, so it can be skipped for the
+// targets that do not match, which on a large bus are nearly all.
+func (s *State) isBlocked(at *Moment, t *topic, sub *subscription, f *fanOut) bool {
+	return f.followsOlderEvent(sub) || s.mustWait(f.limitsAt(at), t, sub.target(), f.forwarded)
+}
+
 // offerEvent delivers an event to a target if it matches, and moves the cursor past the target. If
 // the event matches and the destination is full, it does neither, and returns false.
-func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, event *target.Event, full bool, left *int) bool {
+func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, event *target.Event, left *int) bool {
 	var match target.Match
 	if !sub.target().transient {
 		match = at.Owner.Match(t.ref(sub), event)
@@ -98,7 +103,7 @@ func (s *State) offerEvent(at *Moment, t *topic, sub *subscription, f *fanOut, e
 	}
 	matched := match.Matched || match.Invalid
 	f.matched = f.matched || matched
-	if matched && full {
+	if matched && s.isBlocked(at, t, sub, f) {
 		spend(left, len(match.Body)/bytesPerStep)
 		t.noteFullTarget(at, sub.id)
 		return false

@@ -150,7 +150,7 @@ func (m *machine) expectMessages(queue, want string) {
 	equal(m.T, strings.Join(texts, " "), want)
 }
 
-func equal[T comparable](t *testing.T, got, want T) {
+func equal[T comparable](t testing.TB, got, want T) {
 	t.Helper()
 	if got != want {
 		t.Errorf("got %v, want %v", got, want)

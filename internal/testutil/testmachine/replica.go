@@ -18,7 +18,7 @@ import (
 // Replica is a state machine whose test writes the log, one command for each entry, and sets the time.
 type Replica struct {
 	*raftfsm.Machine
-	T   *testing.T
+	T   testing.TB
 	Now clustertime.Time // timestamp of the next entry
 	Log [][]byte         // entries applied so far
 
@@ -26,7 +26,7 @@ type Replica struct {
 }
 
 // NewReplica returns an empty replica with the built-in services and the service under test.
-func NewReplica(t *testing.T, service *fsm.Service, bodies raftfsm.Bodies) *Replica {
+func NewReplica(t testing.TB, service *fsm.Service, bodies raftfsm.Bodies) *Replica {
 	t.Helper()
 	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, service)
 	testenv.Must(t, err)

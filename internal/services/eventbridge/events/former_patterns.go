@@ -47,7 +47,7 @@ func (p formerPattern) amount() usage.Amount {
 
 // activePattern returns the pattern that new events are matched against, or nil if the rule is disabled or has none.
 func (r *Rule) activePattern() (text string, pattern *sns.EventPattern) {
-	if !r.Enabled() {
+	if r.State == Disabled { // Enabled would copy the rule, once for every event
 		return "", nil
 	}
 	return r.Pattern, r.pattern

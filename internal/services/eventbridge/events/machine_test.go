@@ -30,7 +30,7 @@ var defaultBus = events.BusKey{Account: own, Name: events.DefaultBus}
 // machine is a replica that includes the real destination services and records its log.
 type machine struct{ *testmachine.Replica }
 
-func emptyMachine(t *testing.T, service *fsm.Service) *machine {
+func emptyMachine(t testing.TB, service *fsm.Service) *machine {
 	t.Helper()
 	m := &machine{testmachine.NewReplica(t, service, wal.NewBodies())}
 	if service == events.Service {
@@ -46,9 +46,9 @@ func (m *machine) bootstrap() *machine {
 }
 
 // newMachine returns a machine that has the queue "q".
-func newMachine(t *testing.T) *machine { return newMachineWith(t, events.Service) }
+func newMachine(t testing.TB) *machine { return newMachineWith(t, events.Service) }
 
-func newMachineWith(t *testing.T, service *fsm.Service) *machine {
+func newMachineWith(t testing.TB, service *fsm.Service) *machine {
 	m := emptyMachine(t, service).bootstrap()
 	m.Must(raftfsm.SetVersion{Version: 5})
 	m.createQueue("q")

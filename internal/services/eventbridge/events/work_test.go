@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/internal/services/eventbridge/eventrule"
+	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -63,6 +65,35 @@ func TestBytesThatOneEntryReadsAreBounded(t *testing.T) {
 		}
 		if old, current := mostBytes(5), mostBytes(6); current > bound || old <= bound {
 			t.Errorf("%s: one entry read %d bytes, and %d in state version 5; want %d between them", tt.name, current, old, bound)
+		}
+	}
+}
+
+// BenchmarkManyRules applies one event, and the ticks that finish it, on a bus where one of many rules matches.
+func BenchmarkManyRules(b *testing.B) {
+	event := []byte(`{"source":"shop","detail-type":"order-0","detail":{"tenant":"tenant-0","total":250}}`)
+	for _, tt := range []struct{ differing, pattern string }{
+		{"type", `{"source":["shop"],"detail-type":["order-#"],"detail":{"tenant":["tenant-0"],"total":[{"numeric":[">",100]}]}}`},
+		{"detail", `{"source":["shop"],"detail-type":["order-0"],"detail":{"tenant":["tenant-#"]}}`},
+	} {
+		for _, rules := range []int{300, events.MaxRules} {
+			b.Run(fmt.Sprintf("%s/%d", tt.differing, rules), func(b *testing.B) {
+				m := newMachine(b)
+				m.Must(raftfsm.SetVersion{Version: raftfsm.StateVersion})
+				for i := range rules {
+					rule := patternRule(ruleKey(fmt.Sprint(i)))
+					rule.Config.Pattern = strings.ReplaceAll(tt.pattern, "#", rule.Name)
+					m.Must(rule)
+					m.Must(toQueues(rule.RuleKey, "q"))
+				}
+				for b.Loop() {
+					m.Must(sns.PublishEvents{Topic: defaultBus.Topic(), Events: make([]sns.EventEntry, 1)}, event)
+					for m.Usage()[usage.Unfinished].Count > 0 {
+						m.Must(raftfsm.Tick{})
+					}
+				}
+				m.wantMessages("q", b.N)
+			})
 		}
 	}
 }

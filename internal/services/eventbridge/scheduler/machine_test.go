@@ -25,7 +25,7 @@ const own, other = "000000000000", "222222222222"
 // machine is a real state machine that a test drives as the API and the timer worker would.
 type machine struct{ *testmachine.Replica }
 
-func emptyMachine(t *testing.T, bodies raftfsm.Bodies) *machine {
+func emptyMachine(t testing.TB, bodies raftfsm.Bodies) *machine {
 	t.Helper()
 	m := &machine{testmachine.NewReplica(t, Service, bodies)}
 	m.WithoutRecovery()
