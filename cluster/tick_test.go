@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/internal/services/eventbridge/eventrule"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/testutil/testenv"
@@ -129,7 +130,7 @@ func TestMoveTaskStartsSoon(t *testing.T) {
 const busRules = 2 * sns.MaxSteps
 
 // createBusRules adds busRules rules to the default bus. Each rule stores its own copy of the body in the test queue.
-func createBusRules(t *testing.T, n *Node) {
+func createBusRules(t testing.TB, n *Node) {
 	t.Helper()
 	createQueue(t, n)
 	target := events.TargetConfig{ID: "t", Spec: simTargetSpec(queue.Name), Input: eventrule.InputConfig{Kind: eventrule.Path, Text: "$.detail"}}
@@ -141,7 +142,7 @@ func createBusRules(t *testing.T, n *Node) {
 }
 
 // putAdmittedEvent puts an event that passed admission just before backpressure began.
-func putAdmittedEvent(t *testing.T, n *Node, detailSize int) {
+func putAdmittedEvent(t testing.TB, n *Node, detailSize int) {
 	t.Helper()
 	put := sns.PublishEvents{Topic: simRuleKey(events.DefaultBus, "").Bus.Topic(), Events: make([]sns.EventEntry, 1)}
 	event := fmt.Appendf(nil, `{"source":"shop","detail":{"id":"%0*d"}}`, detailSize, 0)
@@ -172,6 +173,20 @@ func TestUnfinishedFanOutContinuesAtOnce(t *testing.T) {
 			}
 		}
 	})
+}
+
+// BenchmarkFanOutLatency measures the time until an event has reached the last target of a large bus.
+func BenchmarkFanOutLatency(b *testing.B) {
+	config := bubbleConfig()
+	config.Services = simServices
+	n := start(b, config)
+	createBusRules(b, n)
+	for b.Loop() {
+		putAdmittedEvent(b, n, 1)
+		for n.machine.Usage()[usage.Unfinished].Count > 0 {
+			time.Sleep(100 * time.Microsecond)
+		}
+	}
 }
 
 func TestTickProposerIgnoresFanOutsDuringItsMinimumDelay(t *testing.T) {
