@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/internal/services/eventbridge/eventrule"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/testutil/testenv"
@@ -129,7 +130,7 @@ func TestMoveTaskStartsSoon(t *testing.T) {
 const busRules = 2 * sns.MaxSteps
 
 // createBusRules adds busRules rules to the default bus. Each rule stores its own copy of the body in the test queue.
-func createBusRules(t *testing.T, n *Node) {
+func createBusRules(t testing.TB, n *Node) {
 	t.Helper()
 	createQueue(t, n)
 	target := events.TargetConfig{ID: "t", Spec: simTargetSpec(queue.Name), Input: eventrule.InputConfig{Kind: eventrule.Path, Text: "$.detail"}}
@@ -141,7 +142,7 @@ func createBusRules(t *testing.T, n *Node) {
 }
 
 // putAdmittedEvent puts an event that passed admission just before backpressure began.
-func putAdmittedEvent(t *testing.T, n *Node, detailSize int) {
+func putAdmittedEvent(t testing.TB, n *Node, detailSize int) {
 	t.Helper()
 	put := sns.PublishEvents{Topic: simRuleKey(events.DefaultBus, "").Bus.Topic(), Events: make([]sns.EventEntry, 1)}
 	event := fmt.Appendf(nil, `{"source":"shop","detail":{"id":"%0*d"}}`, detailSize, 0)
@@ -153,6 +154,62 @@ func putAdmittedEvent(t *testing.T, n *Node, detailSize int) {
 	}
 	if outcome, err := n.group.submit(t.Context(), p); err != nil || outcome.Err != nil {
 		t.Fatal(err, outcome.Err)
+	}
+}
+
+// Otherwise every event on a large bus, and every publish to a large topic, would wait for the periodic check.
+func TestUnfinishedFanOutContinuesAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		config := bubbleConfig()
+		config.Services = simServices
+		n := start(t, config)
+		createBusRules(t, n)
+		for events := 1; events <= 3; events++ {
+			putAdmittedEvent(t, n, 1)
+			time.Sleep(2 * tickGap)
+			synctest.Wait()
+			if got := do(t, n, sqs.GetQueueAttributes{Queue: queue}).Result.(sqs.GetQueueAttributesResult).Visible; got != events*busRules {
+				t.Fatalf("got %d messages after %v, want %d", got, 2*tickGap, events*busRules)
+			}
+		}
+	})
+}
+
+// BenchmarkFanOutLatency measures the time until an event has reached the last target of a large bus.
+func BenchmarkFanOutLatency(b *testing.B) {
+	config := bubbleConfig()
+	config.Services = simServices
+	n := start(b, config)
+	createBusRules(b, n)
+	for b.Loop() {
+		putAdmittedEvent(b, n, 1)
+		for n.machine.Usage()[usage.Unfinished].Count > 0 {
+			time.Sleep(100 * time.Microsecond)
+		}
+	}
+}
+
+func TestTickProposerIgnoresFanOutsDuringItsMinimumDelay(t *testing.T) {
+	for _, tt := range []struct {
+		name     string
+		delay    tickDelay
+		signaled bool
+		want     time.Duration
+	}{
+		{"no fan-outs", tickDelay{tickGap, tickInterval}, false, tickInterval},
+		{"work due within the gap", tickDelay{tickGap, time.Millisecond}, false, tickGap},
+		{"fan-outs", tickDelay{tickGap, tickInterval}, true, tickGap},
+		{"fan-outs after a failed tick", afterFailedTick, true, tickInterval},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			fanOuts, began := make(chan struct{}, 1), time.Now()
+			if tt.signaled {
+				fanOuts <- struct{}{}
+			}
+			if ok := tt.delay.sleep(t.Context(), fanOuts); !ok || time.Since(began) != tt.want {
+				t.Errorf("%s: got %t after %v, want true after %v", tt.name, ok, time.Since(began), tt.want)
+			}
+		})
 	}
 }
 
