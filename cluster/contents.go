@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
-	"runtime"
 	"slices"
 	"sync/atomic"
 
@@ -29,15 +28,16 @@ const (
 	maxSizings = 16
 )
 
-// sizer limits concurrent reads of message bodies whose size is not yet known. Messages that must be signed have their
-// own slots, because they wait for a core while they hold one.
+// sizer limits concurrent reads of message bodies whose size is not yet known. Receives that must sign have their own
+// slots, because they wait for a core while they hold one.
 type sizer struct {
-	plain  chan struct{}
-	signed semaphore.Fair
+	plain   chan struct{}
+	signed  semaphore.Fair
+	signers chan struct{} // one slot for each goroutine that reads a body on behalf of a receive in signed
 }
 
-func newSizer() *sizer {
-	return &sizer{plain: make(chan struct{}, maxSizings), signed: semaphore.Fair{Limit: max(maxSizings, 2*runtime.GOMAXPROCS(0))}}
+func newSizer(cores int) *sizer {
+	return &sizer{plain: make(chan struct{}, maxSizings), signed: semaphore.Fair{Limit: maxSizings}, signers: make(chan struct{}, cores)}
 }
 
 // readSmall reads the bodies of o into memory and reports true if they total at most smallContents. Otherwise it
@@ -55,43 +55,54 @@ func (s *sizer) readSmall(queue sqs.QueueKey, o *raftfsm.Outcome) bool {
 	return true
 }
 
-// read reads the bodies of o, the signed ones in parallel, and returns their total size. It keeps at most limit bytes,
-// so the bodies that it returns are complete only if the size is within that.
-func (s *sizer) read(queue sqs.QueueKey, o *raftfsm.Outcome, limit int) (read []raftfsm.Fetch, size int) {
-	read = make([]raftfsm.Fetch, len(o.Bodies))
-	var total atomic.Int64
-	bodies, messages := o.Bodies, receivedIn(o)
+// read reads the bodies of o, and returns their total size. It keeps at most limit bytes, so the bodies that it returns
+// are complete only if the size is within that.
+func (s *sizer) read(queue sqs.QueueKey, o *raftfsm.Outcome, limit int) ([]raftfsm.Fetch, int) {
+	bodies, read := o.Bodies, make([]raftfsm.Fetch, len(o.Bodies))
+	var size atomic.Int64
 	load := func(i int) {
 		content, err := bodies[i]()
-		if total.Add(int64(len(content))) <= int64(limit) {
+		if size.Add(int64(len(content))) <= int64(limit) {
 			read[i] = func() ([]byte, error) { return content, err }
 		}
 	}
-	var signing []func()
-	for i := range bodies {
-		if raftfsm.IsSigned(messages[i].Copy) {
-			signing = append(signing, inBackground(func() { s.signed.Do(queue.Account, queue.Name, func() { load(i) }) }))
-		}
+	if needsSignatures(o) {
+		s.signed.Do(queue.Account, queue.Name, func() { s.inParallel(len(bodies), load) })
+	} else {
+		s.inSequence(len(bodies), load)
 	}
-	if len(signing) < len(bodies) {
-		s.withPlainSlot(func() {
-			for i := range bodies {
-				if !raftfsm.IsSigned(messages[i].Copy) {
-					load(i)
-				}
-			}
-		})
-	}
-	for _, wait := range signing {
-		wait()
-	}
-	return read, int(total.Load())
+	return read, int(size.Load())
 }
 
-func (s *sizer) withPlainSlot(f func()) {
+func needsSignatures(o *raftfsm.Outcome) bool {
+	return slices.ContainsFunc(receivedIn(o), func(r sqs.Received) bool { return raftfsm.IsSigned(r.Copy) })
+}
+
+func (s *sizer) inSequence(count int, load func(i int)) {
 	s.plain <- struct{}{}
 	defer func() { <-s.plain }()
-	f()
+	for i := range count {
+		load(i)
+	}
+}
+
+// inParallel calls load for each index, on another goroutine whenever one of s.signers is free.
+func (s *sizer) inParallel(count int, load func(i int)) {
+	var waits []func()
+	for i := range count {
+		select {
+		case s.signers <- struct{}{}:
+			waits = append(waits, inBackground(func() {
+				defer func() { <-s.signers }()
+				load(i)
+			}))
+		default:
+			load(i)
+		}
+	}
+	for _, wait := range waits {
+		wait()
+	}
 }
 
 // inBackground starts f, and returns a function that waits for it. If f panics, that function panics instead, so that
@@ -142,7 +153,7 @@ func (n *Node) withContents(ctx context.Context, p *line.Poll, o raftfsm.Outcome
 	}
 	o, err := n.reload(ctx, c.Queue, o)
 	n.release(ctx, c, index, receiptsExcept(received, receivedIn(&o)))
-	if slices.ContainsFunc(receivedIn(&o), func(r sqs.Received) bool { return raftfsm.IsSigned(r.Copy) }) {
+	if needsSignatures(&o) {
 		o.Bodies, _ = n.sizer.read(c.Queue, &o, math.MaxInt) // a follower has none of the signatures in its cache
 	}
 	return o, err

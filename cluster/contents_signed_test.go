@@ -24,7 +24,8 @@ func receiveOf(count int, shape sns.Shape, fetch raftfsm.Fetch) *raftfsm.Outcome
 
 func TestEnvelopesAreSignedInParallelAndBlockNoOtherReceive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, signed := newSizer(), make(chan struct{})
+		const cores = 4
+		s, signed := newSizer(cores), make(chan struct{})
 		var started atomic.Int64
 		var receives sync.WaitGroup
 		receive := func() {
@@ -35,14 +36,14 @@ func TestEnvelopesAreSignedInParallelAndBlockNoOtherReceive(t *testing.T) {
 			}))
 		}
 		receives.Go(receive)
-		if synctest.Wait(); started.Load() != 10 {
-			t.Errorf("one receive started %d signatures, want 10", started.Load())
+		if synctest.Wait(); started.Load() != 1+cores {
+			t.Errorf("one receive reads %d envelopes at once, want %d", started.Load(), 1+cores)
 		}
 		for range 3 * maxSizings {
 			receives.Go(receive)
 		}
-		if synctest.Wait(); started.Load() != int64(s.signed.Limit) {
-			t.Errorf("%d envelopes are in memory, want %d", started.Load(), s.signed.Limit)
+		if synctest.Wait(); started.Load() != maxSizings+cores {
+			t.Errorf("%d envelopes are in memory, want %d", started.Load(), maxSizings+cores)
 		}
 		raw := receiveOf(10, sns.Raw, func() ([]byte, error) { return []byte("raw"), nil })
 		if !s.readSmall(queue, raw) || len(raw.Bodies) != 10 { // the test deadlocks if this waits
@@ -59,5 +60,5 @@ func TestPanicWhileSigningReachesTheReceive(t *testing.T) {
 			t.Errorf("got %v, want the panic of the fetch", got)
 		}
 	}()
-	newSizer().readSmall(queue, receiveOf(3, sns.Enveloped, func() ([]byte, error) { panic("bad record") }))
+	newSizer(4).readSmall(queue, receiveOf(3, sns.Enveloped, func() ([]byte, error) { panic("bad record") }))
 }

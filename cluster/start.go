@@ -33,7 +33,8 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{config: c, startedAt: c.Elapsed(), fsyncs: &histogram{elapsed: c.Elapsed}, reconfiguring: make(chan struct{}, 1)}
-	n.sizer, n.signing = newSizer(), signingkey.NewScheduler(runtime.GOMAXPROCS(0), c.Elapsed)
+	cores := runtime.GOMAXPROCS(0)
+	n.sizer, n.signing = newSizer(cores), signingkey.NewScheduler(cores, c.Elapsed)
 	n.members = newMembers(c.NodeName, c.Members, c.Elapsed)
 	dog := newWatchdog(n.fatal, c.Elapsed)
 	if err := n.open(dog); err != nil {

@@ -349,10 +349,14 @@ func queueSignatures(s *Settings) string {
 }
 
 func setQueueSignatures(s *Settings, v string) *SettingError {
-	if v != "on" && v != "off" {
+	switch strings.ToLower(v) {
+	case "on", "true", "yes", "1":
+		s.UnsignedInQueues = false
+	case "off", "false", "no", "0":
+		s.UnsignedInQueues = true
+	default:
 		return badValue(badChoice, "on", "off")
 	}
-	s.UnsignedInQueues = v == "off"
 	return nil
 }
 

@@ -118,7 +118,7 @@ func (m *Machine) SetSigningScheduler(run func(topicARN string, sign func())) { 
 
 // sign signs the text of a message when the scheduler lets it.
 func (m *Machine) sign(key *SigningKey, stored *sns.Stored, text []byte) (signature []byte, err error) {
-	hash, sum := digestOf(text, stored.SignatureVersion) // so that only the digest waits in memory
+	hash, sum := digestOf(text, stored.SignatureVersion)
 	sign := func() { signature, err = key.sign(hash, sum) }
 	if m.runSigning == nil {
 		sign()

@@ -50,6 +50,7 @@ type Node struct {
 	Damage                string // description of the corruption in one of those files
 	Down                  []DownMember
 	Lagging               []LaggingMember
+	Signing               []SigningMember
 	UnusableKeyFiles      []MemberKeys  // members whose master key file is unusable, which may include this node
 	Certificates          []Certificate // certificates that have expired or will expire soon
 	Backups               *Backups      // nil if no backups are scheduled
@@ -76,6 +77,12 @@ type LaggingMember struct {
 	Name    string
 	Entries uint64
 	For     time.Duration // how long the member has been missing an entry that the reporting node has applied
+}
+
+// SigningMember is a member, possibly the reporting node, that has recently signed SNS messages.
+type SigningMember struct {
+	Name    string
+	Percent int // of the member's CPU capacity
 }
 
 // Certificate describes a TLS certificate that needs renewal.

@@ -82,6 +82,7 @@ const (
 	memberDown
 	memberBehind
 	diskLow
+	signingLoad
 	certificateExpiring
 	memberNotEncrypted
 	masterKeysDiffer
@@ -149,6 +150,7 @@ var kinds = [...]rule{
 	memberDown:             {"member-down", Warning},
 	memberBehind:           {"member-behind", Warning},
 	diskLow:                {"disk-low", Warning},
+	signingLoad:            {"signing-load", Warning},
 	certificateExpiring:    {"certificate-expiring", Warning},
 	memberNotEncrypted:     {"member-not-encrypted", Warning},
 	masterKeysDiffer:       {"master-keys-differ", Warning},

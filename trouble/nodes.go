@@ -14,6 +14,7 @@ const maxMemberLag = time.Minute
 
 func (r *Report) examineNodes() {
 	r.examineLagging()
+	r.examineSigning()
 	down, unusable := map[string]bool{}, map[string]bool{}
 	for _, n := range r.facts.Nodes {
 		r.examineNode(n)
@@ -89,6 +90,28 @@ func (r *Report) examineLagging() {
 				return fmt.Sprintf("The node is up, but has not caught up with %s, and is %d entries behind. That is normal while it receives "+
 					"a large snapshot. Otherwise, check its log and the leader's. Do not restart any other node meanwhile.",
 					n.Name, m.Entries), sh.holdfast("member", "list")
+			})
+		}
+	}
+}
+
+// highSigningPercent is the share of a node's CPU capacity from which signing is reported.
+const highSigningPercent = 25
+
+func (r *Report) examineSigning() {
+	reported := map[string]bool{}
+	for _, n := range r.facts.Nodes {
+		for _, m := range n.Signing {
+			if m.Percent < highSigningPercent || reported[m.Name] {
+				continue
+			}
+			reported[m.Name] = true
+			// There is no command, because only the operator knows whether a consumer verifies signatures.
+			r.seen(signingLoad, nodeSubject(m.Name), "", func(shell) (string, string) {
+				return fmt.Sprintf("Signing SNS messages takes %d%% of the node's CPU capacity, which limits the throughput of topics. "+
+					"Subscriptions with RawMessageDelivery=true need no signatures. If no consumer of any queue verifies them, "+
+					"run holdfast settings set sns-queue-signatures off, which keeps the envelope and needs state version 6. "+
+					"Neither changes the messages that are already in a queue.", m.Percent), ""
 			})
 		}
 	}

@@ -34,7 +34,9 @@ var verdicts = [...]sns.Verdict{delivery.Delivered: sns.Succeeded, delivery.Retr
 // call, or if leadership was lost during it.
 func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts}
-	message, err := a.render()
+	var message raftfsm.Rendered
+	var err error
+	d.rendering.Do(a.Subscription.Topic.Account, a.Subscription.Topic.Name, func() { message, err = a.render() })
 	if err != nil {
 		report.Verdict, report.Detail = sns.Retryable, "the leader cannot read the message"
 		d.warn(a, "err", err)

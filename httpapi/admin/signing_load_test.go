@@ -18,12 +18,20 @@ func TestMemberThatMostlySignsHasAFinding(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return f.Kind != "signing-load" })
-	if len(got) != 1 || got[0].Subject.Name != "busy" || !strings.Contains(got[0].Command, "settings set sns-queue-signatures off") {
+	if len(got) != 1 || got[0].Subject.Name != "busy" {
 		t.Fatalf("got %+v, want one finding about the busy member", got)
 	}
-	for _, want := range []string{"80%", "RawMessageDelivery", "sns-queue-signatures"} {
+	for _, want := range []string{"80%", "RawMessageDelivery", "settings set sns-queue-signatures off"} {
 		if !strings.Contains(got[0].Text, want) {
 			t.Errorf("got %q, want %s in it", got[0].Text, want)
 		}
+	}
+}
+
+func TestClusterStatusIncludesTheSigningLoad(t *testing.T) {
+	p := newPort(t)
+	p.status.Members = []cluster.MemberStatus{{Name: "busy", Up: true, SigningPercent: 80}}
+	if got := p.want(200, "root", "GET /cluster"); !strings.Contains(got, "signing-load") {
+		t.Errorf("got %s, want the finding", got)
 	}
 }

@@ -46,7 +46,6 @@ func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	facts.Encryption, facts.Identities = encryptionOf(status.Members), s.Node.Identities()
 	facts.MasterKeys = each(status.MemberKeys, func(m MemberKeys) trouble.MemberKeys { return trouble.MemberKeys(m) })
 	facts.Problems = append(facts.Problems, largeAccounts(s.Node)...)
-	facts.Problems = append(facts.Problems, signingLoad(status.Members, s.Node.Settings().UnsignedInQueues)...)
 	facts.Nodes[0].PlainAdminPort = s.isUnencrypted()
 	return facts
 }
@@ -89,6 +88,9 @@ func (s *Status) Facts() trouble.Node {
 		}
 	}
 	for _, m := range s.Members {
+		if m.SigningPercent > 0 {
+			n.Signing = append(n.Signing, trouble.SigningMember{Name: m.Name, Percent: m.SigningPercent})
+		}
 		if !m.Up {
 			n.Down = append(n.Down, trouble.DownMember{Name: m.Name, Reason: m.Reason, Silence: time.Duration(m.LastContactMS) * time.Millisecond})
 		} else if m.BehindMS > 0 {

@@ -220,9 +220,9 @@ func TestEvaluatedAlarmEventsAreNeverDropped(t *testing.T) {
 		if got := strings.Count(n.cloudWatch("DescribeAlarms", `{"StateValue":"OK"}`), `"AlarmName"`); got != events-backlog {
 			n.T.Errorf("%d alarms kept their state, want %d", got, events-backlog)
 		}
-		n.expectReported("alarm-postponed.*did not change to ALARM")
-		if history := n.cloudWatch("DescribeAlarmHistory", `{"MaxRecords":1}`); !strings.Contains(history, "Postponed the change to ALARM") {
-			n.T.Errorf("got the history %s, want a postponed change", history)
+		n.expectReported("alarm-postponed.*change to ALARM")
+		if got := strings.Count(n.cloudWatch("DescribeAlarmHistory", "{}"), "Postponed the change to ALARM"); got != events-backlog {
+			n.T.Errorf("got %d history items, want one for each of the %d postponed alarms", got, events-backlog)
 		}
 		n.Expect(`PATCH /accounts/`+account+` {"max_queue_messages":0}`, "^200 ")
 		time.Sleep(3 * time.Minute)

@@ -76,7 +76,7 @@ type serveFlags struct {
 	SendRetryWindow time.Duration `group:"settings" default:"0s" placeholder:"DURATION" help:"Deduplicate SDK retries of a send within this window, such as 30s. 0s disables it, which matches AWS (default: ${default})."`
 	RelayedSources  string        `group:"settings" placeholder:"SOURCE,..." help:"Event sources of AWS services that PutEvents accepts, such as aws.s3, for relaying events from AWS (default: none)."`
 
-	SNSQueueSignatures string `group:"settings" name:"sns-queue-signatures" enum:"on,off" default:"on" placeholder:"on|off" help:"Whether the envelopes that topics deliver to queues are signed, as in AWS. off is much faster, if no consumer verifies them (default: ${default})."`
+	SNSQueueSignatures string `group:"settings" name:"sns-queue-signatures" default:"on" placeholder:"on|off" help:"Whether the envelopes that topics deliver to queues are signed, as in AWS (default: ${default}). off is much faster; use it only if no consumer verifies signatures."`
 
 	deliveryFlags `group:"settings"`
 

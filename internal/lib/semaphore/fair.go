@@ -2,9 +2,9 @@ package semaphore
 
 import "context"
 
-// Fair is a counting semaphore that accounts, and the resources of each account, share evenly. A resource has at most
-// Limit callers in its account's queue, and an account at most Limit in the common one, so the wait of a newcomer does
-// not depend on how many callers the others have. It is safe for concurrent use.
+// Fair is a counting semaphore at which accounts take turns, and so do the resources of each account. Only the first
+// waiter of a resource joins its account's line, and only the first of an account the common one, so the wait of a
+// newcomer does not depend on how many waiters the others have. It is safe for concurrent use.
 type Fair struct {
 	Limit int
 
@@ -13,13 +13,16 @@ type Fair struct {
 
 // Do calls f while it holds a slot.
 func (s *Fair) Do(account, resource string, f func()) {
-	defer s.acquire(&s.resources, account+"/"+resource)()
-	defer s.acquire(&s.accounts, account)()
-	defer s.acquire(&s.common, "")()
+	leaveResource := acquire(&s.resources, account+"/"+resource, 1)
+	leaveAccount := acquire(&s.accounts, account, 1)
+	release := acquire(&s.common, "", s.Limit)
+	defer release()
+	leaveAccount()
+	leaveResource()
 	f()
 }
 
-func (s *Fair) acquire(level *Keyed, key string) (release func()) {
-	release, _ = level.Acquire(context.Background(), key, s.Limit) // fails only if the context ends
+func acquire(k *Keyed, key string, limit int) (release func()) {
+	release, _ = k.Acquire(context.Background(), key, limit) // fails only if the context ends
 	return release
 }

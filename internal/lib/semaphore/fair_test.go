@@ -11,8 +11,8 @@ import (
 
 func TestFairServesANewcomerAheadOfABacklog(t *testing.T) {
 	for name, busy := range map[string]func(i int) (account, resource string){
-		"of another resource":                func(int) (string, string) { return "own", "busy" },
-		"of many resources of other account": func(i int) (string, string) { return "other", strconv.Itoa(i) },
+		"of another resource":                  func(int) (string, string) { return "own", "busy" },
+		"of many resources of another account": func(i int) (string, string) { return "other", strconv.Itoa(i) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			const backlog = 100
@@ -41,4 +41,21 @@ func TestFairServesANewcomerAheadOfABacklog(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFairPutsOneWaiterOfEachResourceAheadOfANewcomer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const limit, resources = 4, 20
+		s, start := Fair{Limit: limit}, time.Now()
+		var callers sync.WaitGroup
+		for i := range 10 * resources {
+			callers.Go(func() { s.Do("own", strconv.Itoa(i%resources), func() { time.Sleep(time.Second) }) })
+		}
+		synctest.Wait()
+		s.Do("own", "quiet", func() {})
+		if waited, most := time.Since(start), (resources/limit+1)*time.Second; waited > most {
+			t.Errorf("the newcomer waited %v, want at most %v", waited, most)
+		}
+		callers.Wait()
+	})
 }

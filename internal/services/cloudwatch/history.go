@@ -92,6 +92,20 @@ func (h *history) add(version uint32, item HistoryItem) {
 	}
 }
 
+// addPostponed adds a Postponed item. It replaces the alarm's previous item if that is one too, because one for every
+// evaluation would push out the rest of the history.
+func (h *history) addPostponed(version uint32, item HistoryItem) {
+	h.add(version, item)
+	for i, previous := range slices.Backward(h.items[:len(h.items)-1]) {
+		if previous.Key == item.Key {
+			if previous.Event == Postponed {
+				h.drop(i)
+			}
+			return
+		}
+	}
+}
+
 // trim drops old items until used is within the limit. Each drop updates used.
 func (h *history) trim(version uint32, limit share.Limit, used share.Usage) {
 	for len(h.items) > 1 {

@@ -81,7 +81,7 @@ func (s *State) recordTransitions(e fsm.Entry, c RecordTransitions) (r Recorded)
 				r.Applied++
 			} else {
 				r.Postponed++
-				s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: Postponed, New: Status{Value: t.Status.Value}})
+				s.history.addPostponed(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: Postponed, New: Status{Value: t.Status.Value}})
 			}
 		}
 	}

@@ -123,8 +123,9 @@ func postponed(item *cloudwatch.HistoryItem) trouble.Problem {
 	return trouble.Problem{
 		Kind: "alarm-postponed", Severity: trouble.Critical, Subject: subjectOf(item.Key), Since: item.Time,
 		Describe: func(site trouble.Site) (string, string) {
-			return "The alarm did not change to " + string(item.New.Value) + " and notified nobody, because the default bus was too full for its event. " +
-					"Other alarms of the account may be affected too. Consume the messages of the bus's full targets, or remove those targets.",
+			return "The alarm's change to " + string(item.New.Value) + " and its notifications were postponed, because the default bus was too full " +
+					"for its event. Other alarms of the account may be affected too. If the bus still has unfinished events, consume the messages " +
+					"of its full targets, or remove those targets.",
 				trouble.CommandLine("holdfast", "bus", "list", "--account", item.Account, "--admin", site.Admin)
 		},
 	}
