@@ -30,19 +30,34 @@ type attempt struct {
 
 var verdicts = [...]sns.Verdict{delivery.Delivered: sns.Succeeded, delivery.Retryable: sns.Retryable, delivery.Permanent: sns.Permanent}
 
+// render renders an attempt's message when it is its topic's turn, unless ctx is done by then.
+func (d *dispatcher) render(ctx context.Context, a *attempt) (message raftfsm.Rendered, err error) {
+	slots := &d.unsigned
+	if a.Signed() {
+		slots = &d.signed
+	}
+	slots.Do(a.Subscription.Topic.Account, a.Subscription.Topic.Name, func() {
+		if err = ctx.Err(); err == nil {
+			message, err = a.render()
+		}
+	})
+	return message, err
+}
+
 // attempt renders the message and calls the endpoint. The report has no verdict if the leader lease expired before the
 // call, or if leadership was lost during it.
 func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts}
-	var message raftfsm.Rendered
-	var err error
-	d.rendering.Do(a.Subscription.Topic.Account, a.Subscription.Topic.Name, func() { message, err = a.render() })
+	message, err := d.render(ctx, a)
+	if ctx.Err() != nil {
+		return report
+	}
 	if err != nil {
 		report.Verdict, report.Detail = sns.Retryable, "the leader cannot read the message"
 		d.warn(a, "err", err)
 		return report
 	}
-	if ctx.Err() != nil || !d.MayCall() {
+	if !d.MayCall() {
 		return report
 	}
 	result := d.Send(ctx, a.request(&message))

@@ -34,11 +34,13 @@ const (
 // dispatcher holds a Courier's scheduling state for one term of leadership.
 type dispatcher struct {
 	Config
-	refused   *atomic.Uint64
-	rendering semaphore.Fair // bounds the messages that are being read and rendered at a time
-	workers   sync.WaitGroup
-	reports   chan sns.Report // input of the report goroutine; holds maxTaken reports, so sends never block
-	wake      chan struct{}
+	refused *atomic.Uint64
+	workers sync.WaitGroup
+	reports chan sns.Report // input of the report goroutine; holds maxTaken reports, so sends never block
+	wake    chan struct{}
+
+	// These bound the messages that are being read and rendered. Signed ones wait for a core while they hold a slot.
+	signed, unsigned semaphore.Fair
 
 	mu        sync.Mutex // guards the fields below; taken after the state machine's lock
 	lanes     map[sns.SubscriptionKey]*lane
@@ -62,7 +64,8 @@ func newDispatcher(c Config, refused *atomic.Uint64) *dispatcher {
 	return &dispatcher{
 		Config:    c,
 		refused:   refused,
-		rendering: semaphore.Fair{Limit: 4 * runtime.GOMAXPROCS(0)},
+		signed:    semaphore.Fair{Limit: 4 * runtime.GOMAXPROCS(0)},
+		unsigned:  semaphore.Fair{Limit: 4 * runtime.GOMAXPROCS(0)},
 		reports:   make(chan sns.Report, maxTaken),
 		wake:      make(chan struct{}, 1),
 		lanes:     map[sns.SubscriptionKey]*lane{},

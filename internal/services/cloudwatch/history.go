@@ -92,13 +92,13 @@ func (h *history) add(version uint32, item HistoryItem) {
 	}
 }
 
-// addPostponed adds a Postponed item. It replaces the alarm's previous item if that is one too, because one for every
+// addPostponed adds a Postponed item. It replaces the alarm's previous item if that is the same, because one for every
 // evaluation would push out the rest of the history.
 func (h *history) addPostponed(version uint32, item HistoryItem) {
 	h.add(version, item)
 	for i, previous := range slices.Backward(h.items[:len(h.items)-1]) {
 		if previous.Key == item.Key {
-			if previous.Event == Postponed {
+			if previous.Event == Postponed && previous.New == item.New {
 				h.drop(i)
 			}
 			return
@@ -130,7 +130,7 @@ func (h *history) append(item *HistoryItem) {
 	h.accountSizes.Add(item.Account, item.size())
 }
 
-// drop removes item i by shifting the older items, of which there are usually few or none.
+// drop removes item i by shifting the older items, because it is usually among the oldest.
 func (h *history) drop(i int) {
 	item := h.items[i]
 	copy(h.items[1:], h.items[:i])
