@@ -11,11 +11,13 @@ import (
 	"time"
 
 	"holdfast.internal/internal/cluster/metricrecorder"
+	"holdfast.internal/internal/cluster/metricstore"
 	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/internal/pure/metricdata"
 	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/internal/services/cloudwatch/alarmtext"
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchworker"
+	"holdfast.internal/internal/services/cloudwatch/metricquery"
 	"holdfast.internal/internal/services/sqs/sqsmetrics"
 	"holdfast.internal/jepsen/history"
 	"holdfast.internal/raftfsm"
@@ -69,6 +71,7 @@ type simAlarms struct {
 	w      *simWorld
 	load   *simLoad
 	alarms []cloudwatch.PutAlarm // empty in a run without alarms
+	empty  []simEmptyMinute
 }
 
 // newSimAlarms chooses the alarms of a run. Half of the seeds whose initial state version supports alarms get any.
@@ -123,6 +126,7 @@ func (s *simAlarms) run(ctx context.Context) {
 			if !ctxtime.Sleep(ctx, simMinute-(s.w.now()+simMinute/2)%simMinute) {
 				return
 			}
+			s.noteEmptyMinutes()
 			c, operator := s.load.newClient(), s.load.newClient()
 			clients.Go(func() { s.act(c, phase) })
 			clients.Go(func() { s.setState(operator) })
@@ -239,6 +243,9 @@ func (s *simAlarms) check(skewed bool) {
 	if err != nil {
 		s.w.failf("%v", err)
 	}
+	if !skewed {
+		s.checkEmptyMinutes(truth)
+	}
 	evaluated := map[cloudwatch.Key]time.Time{}
 	for _, t := range transitions {
 		if t.New.ReasonData == "" {
@@ -264,5 +271,36 @@ func (s *simAlarms) check(skewed bool) {
 		if len(possible) == 1 {
 			s.w.reach("alarm transition to the only state that its metric allows")
 		}
+	}
+}
+
+// simEmptyMinute is a minute in which, as a node claims to know, the custom metric has no data.
+type simEmptyMinute struct {
+	node  string
+	start time.Time
+}
+
+// noteEmptyMinutes asks every node about the previous minute. A transition would reveal a wrong answer only if that node
+// happened to lead, and a crash erases the evidence.
+func (s *simAlarms) noteEmptyMinutes() {
+	alarm := simAlarm(simCustom, 1, cloudwatch.TreatAsMissing)
+	query, err := metricquery.CompileAlarm(alarm.Config.Queries())
+	if err != nil {
+		s.w.failf("%v", err)
+	}
+	for _, p := range s.w.running() {
+		end := metricstore.MinuteOf(p.node.Now(), simMinute)
+		if query.Evaluate(p.node.MetricStore(), simAccount, end, 1)[0].State == metricquery.Missing {
+			s.empty = append(s.empty, simEmptyMinute{p.name, time.UnixMilli(int64((end - 1).Start(simMinute)))})
+		}
+	}
+}
+
+func (s *simAlarms) checkEmptyMinutes(truth *simMetricTruth) {
+	for _, m := range s.empty {
+		if !truth.custom(m.start, m.start.Add(simMinute)).missing {
+			s.w.failf("false-alarm: %s has no data and no gap in the minute at %v, in which the custom metric was put", m.node, m.start.Sub(s.w.began))
+		}
+		s.w.reach("minute known to have no custom metric")
 	}
 }
