@@ -123,7 +123,7 @@ func (m *Machine) sign(key *SigningKey, stored *sns.Stored, text []byte) (signat
 	if m.runSigning == nil {
 		sign()
 	} else {
-		m.runSigning(stored.Message.TopicARN, sign)
+		m.runSigning(stored.Message.TopicARN, sign) //nolint:forbidigo // the field, not the function
 	}
 	return signature, err
 }

@@ -41,8 +41,8 @@ func randomize(r *rand.Rand, v reflect.Value) {
 	case v.Type() == reflect.TypeFor[time.Time]():
 		v.Set(reflect.ValueOf(time.Unix(r.Int64N(1<<32), 0).UTC()))
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			randomize(r, v.Field(i))
+		for _, field := range v.Fields() {
+			randomize(r, field)
 		}
 	case v.Kind() == reflect.Slice:
 		n := r.IntN(3)

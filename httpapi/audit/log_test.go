@@ -82,7 +82,7 @@ func TestOnlySuccessfulDataEventsWaitForABatch(t *testing.T) {
 			time.Sleep(dataDelay - 1)
 			record(Event{Data: true})
 			wantWaiting("within the delay", 2)
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 			wantWaiting("after the delay of the first event", 0)
 		}
 		for _, urgent := range []Event{{Name: "DeleteQueue"}, {Name: "ListQueues", ReadOnly: true}, {Name: "SendMessage", Data: true, ErrorCode: "AccessDenied"}} {
