@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/unicode15"
 )
 
 // NamedSetting is a setting as operators see it.
@@ -349,7 +350,7 @@ func queueSignatures(s *Settings) string {
 }
 
 func setQueueSignatures(s *Settings, v string) *SettingError {
-	switch strings.ToLower(v) {
+	switch unicode15.ToLower(v) {
 	case "on", "true", "yes", "1":
 		s.UnsignedInQueues = false
 	case "off", "false", "no", "0":

@@ -111,7 +111,7 @@ func (r *Report) examineSigning() {
 				return fmt.Sprintf("Signing SNS messages takes %d%% of the node's CPU capacity, which limits the throughput of topics. "+
 					"Subscriptions with RawMessageDelivery=true need no signatures. If no consumer of any queue verifies them, "+
 					"run holdfast settings set sns-queue-signatures off, which keeps the envelope and needs state version 6. "+
-					"That setting does not apply to HTTP endpoints and functions, and neither remedy to messages that are already in a queue.", m.Percent), ""
+					"That setting does not apply to HTTP endpoints and functions. Neither remedy affects messages that are already in a queue.", m.Percent), ""
 			})
 		}
 	}

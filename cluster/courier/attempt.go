@@ -30,17 +30,14 @@ type attempt struct {
 
 var verdicts = [...]sns.Verdict{delivery.Delivered: sns.Succeeded, delivery.Retryable: sns.Retryable, delivery.Permanent: sns.Permanent}
 
-// render renders an attempt's message when it is its topic's turn, unless ctx is done by then.
-func (d *dispatcher) render(ctx context.Context, a *attempt) (message raftfsm.Rendered, err error) {
+// render renders an attempt's message when it is its topic's turn. It does so even after leadership is lost, because
+// only that releases the pinned body.
+func (d *dispatcher) render(a *attempt) (message raftfsm.Rendered, err error) {
 	slots := &d.unsigned
 	if a.Signed() {
 		slots = &d.signed
 	}
-	slots.Do(a.Subscription.Topic.Account, a.Subscription.Topic.Name, func() {
-		if err = ctx.Err(); err == nil {
-			message, err = a.render()
-		}
-	})
+	slots.Do(a.Subscription.Topic.Account, a.Subscription.Topic.Name, func() { message, err = a.render() })
 	return message, err
 }
 
@@ -48,16 +45,13 @@ func (d *dispatcher) render(ctx context.Context, a *attempt) (message raftfsm.Re
 // call, or if leadership was lost during it.
 func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts}
-	message, err := d.render(ctx, a)
-	if ctx.Err() != nil {
-		return report
-	}
+	message, err := d.render(a)
 	if err != nil {
 		report.Verdict, report.Detail = sns.Retryable, "the leader cannot read the message"
 		d.warn(a, "err", err)
 		return report
 	}
-	if !d.MayCall() {
+	if ctx.Err() != nil || !d.MayCall() {
 		return report
 	}
 	result := d.Send(ctx, a.request(&message))
