@@ -12,29 +12,14 @@ import (
 // admitEvents returns an error if a bus must reject the events of c.
 func (s *State) admitEvents(at *Moment, t *topic, c *PublishEvents) *Error {
 	switch {
-	case c.Admission != target.Urgent:
+	case c.Admission == target.FromClient:
 		return s.checkEvents(at, t, c.Events, false)
 	case s.isBacklogged(at, t, len(c.Events), sizeOfEvents(c.Events)) && s.isCongested(t):
 		return throttled()
+	case c.Admission == target.Deferred:
+		return s.checkTargets(at, t, c.Events, false)
 	}
 	return nil
-}
-
-// matchesAnyTarget reports whether a target of the bus matches one of the events. Past maxCheckSteps it assumes so.
-func (s *State) matchesAnyTarget(at *Moment, t *topic, events []EventEntry) bool {
-	for i := range events {
-		event := &target.Event{JSON: events[i].JSON, IngestedAt: at.Now}
-		for sub := range t.receivers.All {
-			if sub.target().transient {
-				continue
-			}
-			match := at.Owner.Match(t.ref(sub), event)
-			if s.spendOnCheck(1 + match.Steps); match.Matched || match.Invalid || s.checkSteps > maxCheckSteps {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 func sizeOfEvents(events []EventEntry) (size int) {

@@ -28,9 +28,6 @@ func (c PublishEvents) apply(s *State, at Moment) (Result, *Error) {
 		return Done{}, nil
 	}
 	if err := s.admitEvents(&at, t, &c); err != nil {
-		if c.Admission != target.FromClient && !s.matchesAnyTarget(&at, t, c.Events) {
-			return Done{}, nil // a full bus must not block a change that no rule is interested in
-		}
 		return nil, err
 	}
 	left, kept := s.publishSteps(t)

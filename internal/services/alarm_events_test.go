@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -162,15 +163,31 @@ func TestAlarmCallsAreThrottledWhileTheTargetOfTheirEventIsFull(t *testing.T) {
 			n.T.Errorf("got %q, want two creations and two deletions", got)
 		}
 	})
-	runDenyNode(t, "account at its quota, and no rule matches", raftfsm.StateVersion, func(n *denyNode) {
-		n.routeAlarmEvents("State Change")
+	runDenyNode(t, "account at its quota, and none of many rules matches", raftfsm.StateVersion, func(n *denyNode) {
+		const alarms, rules = 100, 120
+		for i := range rules {
+			name := new("r" + strconv.Itoa(i))
+			n.Must(n.Events.PutRule(n.T.Context(), &eventbridge.PutRuleInput{Name: name, EventPattern: new(`{"source":["shop"]}`)}))
+			n.Must(n.Events.PutTargets(n.T.Context(), &eventbridge.PutTargetsInput{Rule: name, Targets: []eventtypes.Target{{Id: name, Arn: new(spareQueue)}}}))
+		}
 		n.Expect(`PATCH /accounts/`+account+` {"max_messages":1}`, "^200 ")
 		n.send()
-		n.putAlarms(1)
-		if _, err := n.callCloudWatch("SetAlarmState", `{"AlarmName":"a0","StateValue":"OK","StateReason":"r"}`); !strings.Contains(fmt.Sprint(err), "Throttling") {
-			n.T.Errorf("a change that a rule matches: got %v, want throttling", err)
+		n.putAlarms(alarms)
+		names := make([]string, alarms)
+		for i := range names {
+			names[i] = fmt.Sprintf(`"a%d"`, i)
 		}
-		n.cloudWatch("DeleteAlarms", `{"AlarmNames":["a0"]}`)
+		n.cloudWatch("DeleteAlarms", `{"AlarmNames":[`+strings.Join(names, ",")+`]}`)
+	})
+	runDenyNode(t, "account at its quota, and a rule matches", raftfsm.StateVersion, func(n *denyNode) {
+		n.routeAlarmEvents("Configuration Change")
+		n.Expect(`PATCH /accounts/`+account+` {"max_messages":1}`, "^200 ")
+		n.send()
+		n.putAlarms(1) // its delivery shows the bus that the target is full
+		time.Sleep(settleTime)
+		if _, err := n.callCloudWatch("DeleteAlarms", `{"AlarmNames":["a0"]}`); !strings.Contains(fmt.Sprint(err), "Throttling") {
+			n.T.Errorf("got %v, want throttling", err)
+		}
 	})
 }
 
@@ -194,8 +211,8 @@ func (n *denyNode) routeFiringAlarms(queue string) (arn string, stored int) {
 	return arn, stored
 }
 
-func TestEvaluatedAlarmEventsAreNeverDropped(t *testing.T) {
-	runDenyNode(t, "they ignore a quota", raftfsm.StateVersion, func(n *denyNode) {
+func TestEvaluatedAlarmEventsIgnoreQuotas(t *testing.T) {
+	runDenyNode(t, "queue far beyond its quota", raftfsm.StateVersion, func(n *denyNode) {
 		arn, stored := n.routeFiringAlarms("full")
 		n.putAlarms(5)
 		time.Sleep(10 * time.Minute)
@@ -203,31 +220,73 @@ func TestEvaluatedAlarmEventsAreNeverDropped(t *testing.T) {
 			n.T.Errorf("got %d events, want 5", got)
 		}
 	})
-	runDenyNode(t, "alarms wait for a congested bus", raftfsm.StateVersion, func(n *denyNode) {
-		const alarms, rounds, backlog = 670, 3, 2000
-		arn, stored := n.routeFiringAlarms("full.fifo")
-		n.putAlarm(`"Threshold":1,"TreatMissingData":"ignore"`)
-		n.setAlarmState("ALARM") // this event waits for the quota, and later ones may not overtake it
-		n.putAlarms(alarms)
-		for range rounds - 1 {
-			time.Sleep(3 * time.Minute)
-			for i := range alarms {
-				n.cloudWatch("SetAlarmState", fmt.Sprintf(`{"AlarmName":"a%d","StateValue":"OK","StateReason":"r"}`, i))
+}
+
+// congestDefaultBus makes the events of alarms wait for a FIFO queue until the bus accepts no more. It returns the
+// queue's ARN, and the number of messages that the queue has once all events have arrived.
+func (n *denyNode) congestDefaultBus() (arn string, messages int) {
+	const alarms, rounds = 670, 3
+	arn, stored := n.routeFiringAlarms("full.fifo")
+	n.cloudWatch("PutMetricAlarm", `{"AlarmName":"first","Namespace":"N","MetricName":"M","Statistic":"Sum","Period":60,`+
+		`"EvaluationPeriods":1,"Threshold":1,"ComparisonOperator":"GreaterThanThreshold","TreatMissingData":"ignore"}`)
+	// This event waits for the quota, and later ones may not overtake it.
+	n.cloudWatch("SetAlarmState", `{"AlarmName":"first","StateValue":"ALARM","StateReason":"r"}`)
+	n.putAlarms(alarms)
+	for range rounds - 1 {
+		time.Sleep(3 * time.Minute)
+		for i := range alarms {
+			n.cloudWatch("SetAlarmState", fmt.Sprintf(`{"AlarmName":"a%d","StateValue":"OK","StateReason":"r"}`, i))
+			time.Sleep(10 * time.Millisecond) // lets ticks discard the events that no rule matches
+		}
+	}
+	time.Sleep(3 * time.Minute)
+	return arn, stored + 1 + rounds*alarms
+}
+
+func TestAlarmsChangeAndNotifyWhileTheDefaultBusIsCongested(t *testing.T) {
+	runDenyNode(t, "a breach ends before the bus has capacity", raftfsm.StateVersion, func(n *denyNode) {
+		n.cloudWatch("PutMetricAlarm", `{`+alarmMembers+`"Namespace":"N","MetricName":"Errors","Statistic":"Sum","Period":60,"Threshold":1,`+
+			`"TreatMissingData":"notBreaching","AlarmActions":["`+guardedTopic+`"]}`)
+		time.Sleep(3 * time.Minute)
+		const pattern = `{"detail-type":["CloudWatch Alarm State Change"],"detail":{"alarmName":["a"]}}`
+		n.Must(nil, n.rule(eventbridge.PutRuleInput{EventPattern: new(pattern)}, spareQueue, ""))
+		arn, messages := n.congestDefaultBus()
+
+		for range 2 {
+			n.cloudWatch("PutMetricData", `{"Namespace":"N","MetricData":[{"MetricName":"Errors","Value":5}]}`)
+			time.Sleep(10 * time.Minute)
+		}
+		history := n.cloudWatch("DescribeAlarmHistory", `{"AlarmName":"a"}`)
+		if got := strings.Count(history, "Successfully executed action"); got != 2 {
+			n.T.Errorf("got %d notifications, want one for each of two breaches: %s", got, history)
+		}
+		if got := strings.Count(history, "a later event reports the same state"); got != 2 {
+			n.T.Errorf("got %d replaced events, want those of the first breach: %s", got, history)
+		}
+		n.expectReported("alarm-events-delayed.* 13 events")
+		checkRestoredUsage(n.Node)
+		for action, body := range map[string]string{
+			"DeleteAlarms": `{"AlarmNames":["a"]}`, "SetAlarmState": `{"AlarmName":"a","StateValue":"ALARM","StateReason":"r"}`,
+		} {
+			if _, err := n.callCloudWatch(action, body); !strings.Contains(fmt.Sprint(err), "Throttling") {
+				n.T.Errorf("%s: got %v, want throttling", action, err)
 			}
 		}
-		time.Sleep(3 * time.Minute)
-		const events = 1 + rounds*alarms
-		if got := strings.Count(n.cloudWatch("DescribeAlarms", `{"StateValue":"OK"}`), `"AlarmName"`); got != events-backlog {
-			n.T.Errorf("%d alarms kept their state, want %d", got, events-backlog)
-		}
-		n.expectReported("alarm-postponed.*change to ALARM")
-		if got := strings.Count(n.cloudWatch("DescribeAlarmHistory", "{}"), "Postponed the change to ALARM"); got != events-backlog {
-			n.T.Errorf("got %d history items, want one for each of the %d postponed alarms", got, events-backlog)
-		}
+
 		n.Expect(`PATCH /accounts/`+account+` {"max_queue_messages":0}`, "^200 ")
-		time.Sleep(3 * time.Minute)
-		if got := n.messages(arn) - stored; got != events {
-			n.T.Errorf("got %d events, want %d", got, events)
+		time.Sleep(time.Minute)
+		if got, want := n.messages(arn), messages+1; got != want {
+			n.T.Errorf("got %d messages, want %d", got, want)
 		}
+		states := regexp.MustCompile(`"state":{"value":"(\w+)".*"previousState":{"value":"(\w+)"`)
+		var got []string
+		for _, event := range n.takeEvents() {
+			match := states.FindStringSubmatch(event)
+			got = append(got, match[2]+" to "+match[1])
+		}
+		if want := []string{"OK to ALARM", "ALARM to OK"}; !slices.Equal(got, want) {
+			n.T.Errorf("got the changes %q, want %q", got, want)
+		}
+		n.cloudWatch("DeleteAlarms", `{"AlarmNames":["a"]}`)
 	})
 }

@@ -244,7 +244,7 @@ func TestContractNothingVanishesWhileDefinitionsChange(t *testing.T) {
 		for range 12 {
 			more, _ := load(c, f, 1+c.random.IntN(3), 1000)
 			accepted += more
-			n.checkRestoredUsage()
+			checkRestoredUsage(n.Node)
 			accepted -= f.change(c)
 			if b := n.balance(f); b.delivered+b.dropped > accepted || b.delivered+b.dropped+b.pending*f.width < accepted {
 				n.T.Fatalf("%d were accepted, but the node has %+v", accepted, b)
@@ -256,7 +256,7 @@ func TestContractNothingVanishesWhileDefinitionsChange(t *testing.T) {
 
 // checkRestoredUsage compares each service's usage ledger with the ledger restored from a snapshot, and with the number
 // of live message bodies.
-func (n *smallNode) checkRestoredUsage() {
+func checkRestoredUsage(n *admintest.Node) {
 	n.T.Helper()
 	exact := func(l *usage.Ledger) (items []usage.Item) {
 		for item := range l.Items() {
@@ -338,7 +338,7 @@ func TestContractAccountAtEveryLimitStopsNoOtherAndIsNamed(t *testing.T) {
 			for _, w := range workloads() {
 				w.small(other)
 			}
-			n.checkRestoredUsage()
+			checkRestoredUsage(n.Node)
 			n.freeDefinitions(c, other, w.definitions, created[:len(created)-1])
 		})
 	})

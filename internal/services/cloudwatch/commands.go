@@ -6,7 +6,6 @@ import (
 
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/share"
-	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
 )
@@ -109,7 +108,7 @@ func (s *State) named(account string, names []string) (alarms []*Alarm) {
 
 // reconfigure creates, updates and deletes alarms, unless the default bus rejects the events about them.
 func (s *State) reconfigure(e fsm.Entry, changes []change) error {
-	if err := s.emit(e, target.Deferred, configurationEvents(changes)...); err != nil {
+	if err := s.emitRequested(e, configurationEvents(e.Now(), changes)...); err != nil {
 		return err
 	}
 	for _, c := range changes {

@@ -13,10 +13,10 @@ import (
 // This file writes the detail of an alarm's events (CloudWatch user guide, "Alarm events and EventBridge"). It runs
 // during apply, so any change to the output needs a new state version.
 
-func (w *jsonWriter) stateChange(old, a *Alarm) {
+func (w *jsonWriter) stateChange(a *Alarm, c *stateChange) {
 	w.string("alarmName", a.Name)
-	w.state("state", a.Status, a.StateUpdated)
-	w.state("previousState", old.Status, old.StateUpdated)
+	w.state("state", c.new, c.newSince)
+	w.state("previousState", c.old, c.oldSince)
 	w.object("configuration", func() {
 		w.metrics(a)
 		w.optional("description", a.Description)

@@ -92,6 +92,10 @@ func historyItemFields(f *fields.Walk, i HistoryItem) HistoryItem {
 	return i
 }
 
+func stateChangeFields(f *fields.Walk, c stateChange) stateChange {
+	return stateChange{keyFields(f, c.Key), f.U64(c.revision), statusFields(f, c.old), statusFields(f, c.new), c.oldSince.Walk(f), c.newSince.Walk(f)}
+}
+
 func transitionFields(f *fields.Walk, t Transition) Transition {
 	t.Key = keyFields(f, t.Key)
 	t.Revision = f.U64(t.Revision)
@@ -128,7 +132,7 @@ func recordTransitionsFields(f *fields.Walk, c RecordTransitions) RecordTransiti
 func recordedFields(f *fields.Walk, r Recorded) Recorded {
 	r.Applied = f.Int(r.Applied)
 	if f.Since(semantics.DenyVersion) {
-		r.Left, r.Postponed = f.Int(r.Left), f.Int(r.Postponed)
+		r.Left = f.Int(r.Left)
 	}
 	return r
 }

@@ -26,8 +26,7 @@ const (
 	StateChanged    Event = "StateChanged"
 	ActionSucceeded Event = "ActionSucceeded"
 	ActionFailed    Event = "ActionFailed"
-	EventDropped    Event = "EventDropped" // an internal error lost the event about a change
-	Postponed       Event = "Postponed"    // the default bus had no capacity for the event about an evaluated change
+	EventDropped    Event = "EventDropped" // the event about a change was replaced, or lost to an internal error
 )
 
 // HistoryType is what AWS calls the HistoryItemType.
@@ -45,7 +44,7 @@ func (e Event) Type() HistoryType {
 	switch e {
 	case StateChanged:
 		return StateUpdate
-	case ActionSucceeded, ActionFailed, EventDropped, Postponed:
+	case ActionSucceeded, ActionFailed, EventDropped:
 		return Action
 	}
 	return ConfigurationUpdate
@@ -57,9 +56,17 @@ type HistoryItem struct {
 	Sequence uint64 // increases across the whole cluster, starting at 1
 	Time     clustertime.Time
 	Event    Event
-	Old, New Status // set for type StateUpdate; Postponed has only New.Value
+	Old, New Status // set for type StateUpdate
 	Action   string // the action's ARN, for type Action
-	Failure  string // the SNS error code of ActionFailed and EventDropped
+	Failure  string // for ActionFailed and EventDropped: an SNS error code, or replaced
+}
+
+// DropReason explains an EventDropped item.
+func (i *HistoryItem) DropReason() string {
+	if i.Failure == replaced {
+		return "the bus was full, and a later event reports the same state"
+	}
+	return i.Failure
 }
 
 func (i *HistoryItem) size() int { return len(i.Name) + i.Old.size() + i.New.size() + len(i.Action) }
@@ -89,20 +96,6 @@ func (h *history) add(version uint32, item HistoryItem) {
 	}
 	if h.size > int(maxHistorySize) {
 		h.trim(version, maxHistorySize, h.accountSizes)
-	}
-}
-
-// addPostponed adds a Postponed item. It replaces the alarm's previous item if that is the same, because one for every
-// evaluation would push out the rest of the history.
-func (h *history) addPostponed(version uint32, item HistoryItem) {
-	h.add(version, item)
-	for i, previous := range slices.Backward(h.items[:len(h.items)-1]) {
-		if previous.Key == item.Key {
-			if previous.Event == Postponed && previous.New == item.New {
-				h.drop(i)
-			}
-			return
-		}
 	}
 }
 

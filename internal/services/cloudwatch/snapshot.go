@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/services/eventbridge/eventformat"
+	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/fields"
 )
 
@@ -14,11 +16,16 @@ type snapshot struct {
 	revision uint64
 	history  []*HistoryItem
 	series   []series
+	held     []*stateChange
+	retryAt  clustertime.Time
 }
 
 // Snapshot implements fsm.State.
 func (s *State) Snapshot() fsm.Snapshot {
-	return snapshot{alarms: slices.Clone(s.alarms), revision: s.revision, history: slices.Clone(s.history.items), series: slices.Clone(s.series)}
+	return snapshot{
+		alarms: slices.Clone(s.alarms), revision: s.revision, history: slices.Clone(s.history.items), series: slices.Clone(s.series),
+		held: slices.Clone(s.held), retryAt: s.retryAt,
+	}
 }
 
 func (s snapshot) Encode(version uint32, write func([]byte)) {
@@ -31,12 +38,15 @@ func restore(section []byte, version uint32) (fsm.State, error) {
 	f := fields.Walk{Data: section, Reading: true, Version: version}
 	saved := snapshotFields(&f, snapshot{})
 	s := newState()
-	s.revision, s.series = saved.revision, saved.series
+	s.revision, s.series, s.retryAt = saved.revision, saved.series, saved.retryAt
 	for _, a := range saved.alarms {
 		s.store(a)
 	}
 	for _, item := range saved.history {
 		s.history.append(item)
+	}
+	for _, c := range saved.held {
+		s.hold(c)
 	}
 	return s, f.End()
 }
@@ -46,6 +56,10 @@ func snapshotFields(f *fields.Walk, s snapshot) snapshot {
 	s.revision = f.U64(s.revision)
 	s.history = fields.Ascending(f, s.history, func(a, b *HistoryItem) int { return cmp.Compare(a.Sequence, b.Sequence) }, byPointer(historyItemFields))
 	s.series = fields.Ascending(f, s.series, series.compare, seriesFields)
+	if f.Since(eventformat.AlarmEventsVersion) {
+		s.held = fields.Slice(f, s.held, byPointer(stateChangeFields))
+		s.retryAt = s.retryAt.Walk(f)
+	}
 	return s
 }
 

@@ -18,7 +18,9 @@ type State struct {
 	alarms   []*Alarm // sorted by key
 	revision uint64   // latest revision assigned to any alarm
 	history  history
-	series   []series // custom metric series, sorted
+	series   []series         // custom metric series, sorted
+	held     []*stateChange   // changes whose events wait for the default bus; immutable, oldest first
+	retryAt  clustertime.Time // when a tick next tries the held events
 	ledger   usage.Ledger
 }
 
@@ -50,17 +52,6 @@ func (s *State) alarmUsage() share.Usage {
 
 // History returns a page of the alarm history.
 func History(v fsm.View, q ListHistory) HistoryPage { return stateOf(v).history.list(q) }
-
-// PostponedSince returns the latest Postponed item of each account, unless it is older than since.
-func PostponedSince(v fsm.View, since clustertime.Time) map[string]*HistoryItem {
-	latest := map[string]*HistoryItem{}
-	for _, item := range stateOf(v).history.items {
-		if item.Event == Postponed && item.Time >= since {
-			latest[item.Account] = item
-		}
-	}
-	return latest
-}
 
 func (s *State) search(key Key) (int, bool) {
 	return slices.BinarySearchFunc(s.alarms, key, func(a *Alarm, key Key) int { return a.compare(key) })
@@ -131,12 +122,6 @@ func (s *State) Read(_ clustertime.Time, command any) (any, error) {
 	}
 	return nil, fsm.ErrNeedsLog
 }
-
-// Tick does nothing, because only commands change the state.
-func (*State) Tick(fsm.Entry) {}
-
-// NextTick implements fsm.State.
-func (*State) NextTick() (clustertime.Time, bool) { return 0, false }
 
 // Recover has nothing to isolate after a panic, because commands replace an alarm atomically. SNS isolates a panic
 // during a publish, which is then recorded as a failed action.

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/pure/arns"
-	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/sns"
@@ -38,9 +37,8 @@ type (
 	RecordTransitions struct{ Transitions []Transition }
 	// Recorded is the result of RecordTransitions.
 	Recorded struct {
-		Applied   int
-		Postponed int // transitions that were not applied because the default bus had no capacity for their events
-		Left      int // trailing transitions left unprocessed because topic policy checks used up the step budget
+		Applied int
+		Left    int // trailing transitions left unprocessed because topic policy checks used up the step budget
 	}
 	// SetAlarmState applies a transition requested by a client, ignoring its WindowEnd. It fails with Stale if the
 	// alarm's revision has changed.
@@ -77,12 +75,10 @@ func (s *State) recordTransitions(e fsm.Entry, c RecordTransitions) (r Recorded)
 			break
 		}
 		if a := s.find(t.Key); a != nil && a.Revision == t.Revision && a.WindowEnd < t.WindowEnd && a.Status.Value != t.Status.Value {
-			if s.transition(e, a, t, target.Urgent) == nil {
-				r.Applied++
-			} else {
-				r.Postponed++
-				s.history.addPostponed(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: Postponed, New: Status{Value: t.Status.Value}})
-			}
+			next := s.withStatus(e, *a, t)
+			s.emitOrHold(e, next, stateChangeOf(a, next))
+			s.transition(e, a, next, t.Notification, true)
+			r.Applied++
 		}
 	}
 	return r
@@ -96,25 +92,28 @@ func (s *State) setState(e fsm.Entry, t Transition) error {
 		return &Error{Code: Stale}
 	case a.Status.Value != t.Status.Value:
 		t.WindowEnd = a.WindowEnd
-		return s.transition(e, a, t, target.Deferred)
+		next := s.withStatus(e, *a, t)
+		if err := s.emitRequested(e, stateEvent(next, stateChangeOf(a, next))); err != nil {
+			return err
+		}
+		s.transition(e, a, next, t.Notification, false)
 	}
 	return nil
 }
 
-// transition changes an alarm's state, emits the event and runs the new state's actions. It changes nothing if the
-// default bus rejects the event. A failed action does not undo the change.
-func (s *State) transition(e fsm.Entry, old *Alarm, t Transition, admission target.Admission) error {
-	a := *old
+// withStatus returns the next revision of an alarm, which is not stored yet.
+func (s *State) withStatus(e fsm.Entry, a Alarm, t Transition) *Alarm {
 	a.Status, a.StateUpdated, a.WindowEnd, a.Revision = t.Status, e.Now(), t.WindowEnd, s.nextRevision()
-	if err := s.emit(e, admission, stateEvent(old, &a)); err != nil {
-		return err
-	}
-	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: StateChanged, Old: old.Status, New: t.Status})
-	s.store(&a)
+	return &a
+}
+
+// transition stores an alarm with its new state, and runs that state's actions. A failed action does not undo the change.
+func (s *State) transition(e fsm.Entry, old, a *Alarm, n Notification, urgent bool) {
+	s.history.add(e.Version(), HistoryItem{Key: a.Key, Time: e.Now(), Event: StateChanged, Old: old.Status, New: a.Status})
+	s.store(a)
 	if a.ActionsEnabled {
-		s.runActions(e, &a, t.Notification, admission == target.Urgent)
+		s.runActions(e, a, n, urgent)
 	}
-	return nil
 }
 
 func (s *State) runActions(e fsm.Entry, a *Alarm, n Notification, urgent bool) {

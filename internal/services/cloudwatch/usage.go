@@ -8,6 +8,7 @@ import (
 var (
 	kindAlarms  = &usage.Kind{Name: "alarms", Class: usage.Definitions}
 	kindHistory = &usage.Kind{Name: "alarm history items", Class: usage.Records}
+	kindHeld    = &usage.Kind{Name: "held alarm events", Class: usage.Records}
 )
 
 // Estimated memory per object in bytes, excluding its strings.
@@ -16,6 +17,7 @@ const (
 	queryOverhead   = 250
 	tagOverhead     = 32
 	historyOverhead = 250
+	heldOverhead    = 170
 )
 
 // Usage implements fsm.State. Datapoints are in each node's metric history, which has its own limit.
@@ -33,4 +35,9 @@ func (s *State) countAlarm(a *Alarm, n int) {
 // count adds a history item to the usage ledger, or removes it if n is -1.
 func (h *history) count(item *HistoryItem, n int) {
 	h.ledger.Add(item.Account, kindHistory, usage.Amount{Count: 1, Memory: historyOverhead + item.size()}.Times(n))
+}
+
+// countHeld adds a held event to the usage ledger, or removes it if n is -1.
+func (s *State) countHeld(c *stateChange, n int) {
+	s.ledger.Add(c.Account, kindHeld, usage.Amount{Count: 1, Memory: heldOverhead + c.old.size() + c.new.size()}.Times(n))
 }

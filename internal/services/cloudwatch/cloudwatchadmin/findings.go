@@ -1,6 +1,7 @@
 package cloudwatchadmin
 
 import (
+	"fmt"
 	"slices"
 
 	"holdfast.internal/internal/httpapi/adminapi"
@@ -8,7 +9,6 @@ import (
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
-	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/internal/services/cloudwatch/metricquery"
 	"holdfast.internal/raftfsm"
@@ -30,8 +30,8 @@ func (s *service) addProblems(facts *trouble.Facts) {
 		version := v.Settings().Version
 		facts.Problems = append(facts.Problems, alarmLimit.Problems(version, cloudwatch.AlarmUsage(v))...)
 		facts.Problems = append(facts.Problems, seriesLimit.Problems(version, cloudwatch.SeriesUsage(v, facts.Now))...)
-		for _, item := range cloudwatch.PostponedSince(v, facts.Now.Add(-loss.Window)) {
-			facts.Problems = append(facts.Problems, postponed(item))
+		for _, held := range cloudwatch.Held(v) {
+			facts.Problems = append(facts.Problems, eventsDelayed(held))
 		}
 	})
 	alarms := s.alarms()
@@ -119,14 +119,14 @@ func denied(a *cloudwatch.Alarm, topic string, effect target.Denial, facts *trou
 	}
 }
 
-func postponed(item *cloudwatch.HistoryItem) trouble.Problem {
+func eventsDelayed(held cloudwatch.HeldEvents) trouble.Problem {
 	return trouble.Problem{
-		Kind: "alarm-postponed", Severity: trouble.Critical, Subject: subjectOf(item.Key), Since: item.Time,
+		Kind: "alarm-events-delayed", Severity: trouble.Critical, Subject: subjectOf(held.Oldest), Since: held.Since,
 		Describe: func(site trouble.Site) (string, string) {
-			return "The alarm's change to " + string(item.New.Value) + " and its notifications were postponed, because the default bus was too full " +
-					"for its event. Other alarms of the account may be affected too. If the bus still has unfinished events, consume the messages " +
-					"of its full targets, or remove those targets.",
-				trouble.CommandLine("holdfast", "bus", "list", "--account", item.Account, "--admin", site.Admin)
+			return fmt.Sprintf("The default bus is full, so it has yet to accept %s about the account's alarms, the oldest about this one. "+
+					"Alarms still notify their topics, but cannot be edited. Consume the messages of the bus's full targets, or remove those targets.",
+					plural(held.Count, "event")),
+				trouble.CommandLine("holdfast", "bus", "list", "--account", held.Oldest.Account, "--admin", site.Admin)
 		},
 	}
 }

@@ -70,10 +70,8 @@ func eventText(item cloudwatch.HistoryItem) string {
 		return "Notified topic " + topicName(item.Action)
 	case cloudwatch.ActionFailed:
 		return "Failed to notify topic " + topicName(item.Action) + ": " + item.Failure
-	case cloudwatch.Postponed:
-		return fmt.Sprintf("Postponed the change to %s: the default event bus is full", item.New.Value)
 	case cloudwatch.EventDropped:
-		return "Failed to send an event to the default event bus: " + item.Failure
+		return "Failed to send an event to the default event bus: " + item.DropReason()
 	}
 	return string(item.Event)
 }

@@ -113,11 +113,8 @@ func describeItem(item cloudwatch.HistoryItem) (summary string, data historyData
 	case cloudwatch.ActionFailed:
 		action.ActionState, action.Error = "Failed", "SNS rejected the notification: "+item.Failure
 		return "Failed to execute action " + item.Action, action
-	case cloudwatch.Postponed:
-		action.ActionState, action.Error = "Failed", "The default event bus is full"
-		return "Postponed the change to " + string(item.New.Value), action
 	case cloudwatch.EventDropped:
-		action.ActionState, action.Error = "Failed", "EventBridge rejected the event: "+item.Failure
+		action.ActionState, action.Error = "Failed", "The event was dropped: "+item.DropReason()
 		return "Failed to send an event to the default event bus", action
 	}
 	return "Alarm updated from " + string(item.Old.Value) + " to " + string(item.New.Value),

@@ -143,10 +143,9 @@ func (e *Evaluator) evaluate(alarms []*cloudwatch.Alarm, minute metricstore.Minu
 	return transitions, undecided
 }
 
-// propose submits the transitions to Raft in batches, and reports whether all of them were applied or postponed.
-// Postponed ones are left to the next evaluation, because a bus can be full for long, and each retry grows the log.
+// propose submits the transitions to Raft in batches, and reports whether all of them were applied.
 func (e *Evaluator) propose(ctx context.Context, transitions []cloudwatch.Transition) bool {
-	applied, postponed := 0, 0
+	applied := 0
 	for batch := range cloudwatch.Batches(transitions) {
 		for len(batch.Transitions) > 0 && ctx.Err() == nil {
 			outcome, err := e.node.Propose(ctx, batch)
@@ -159,13 +158,10 @@ func (e *Evaluator) propose(ctx context.Context, transitions []cloudwatch.Transi
 				break
 			}
 			recorded, _ := outcome.Result.(cloudwatch.Recorded)
-			applied, postponed = applied+recorded.Applied, postponed+recorded.Postponed
+			applied += recorded.Applied
 			batch.Transitions = batch.Transitions[len(batch.Transitions)-recorded.Left:]
 		}
 	}
 	e.updateStats(func(s *Stats) { s.Transitions += uint64(applied) })
-	if postponed > 0 {
-		e.node.Logger.Warn("state changes of alarms are postponed: the default bus has no capacity for their events", "alarms", postponed)
-	}
-	return applied+postponed == len(transitions)
+	return applied == len(transitions)
 }
