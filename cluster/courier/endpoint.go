@@ -2,7 +2,6 @@ package courier
 
 import (
 	"net/url"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -75,11 +74,11 @@ type line struct {
 // share is the part of the total concurrency used by either the failing subscriptions or the healthy ones.
 type share struct {
 	running int
-	lines   queue[*line]
+	lines   accountQueue[*line] // each under the account of its first lane
 }
 
-// endpoints picks the next lane to run, by round-robin over the two shares, a share's endpoints and an endpoint's
-// lanes.
+// endpoints picks the next lane to run, by round-robin over the two shares, a share's accounts, an account's endpoints
+// and an endpoint's lanes.
 type endpoints struct {
 	byName           map[string]*endpoint
 	healthy, failing share
@@ -159,7 +158,7 @@ func (e *endpoint) lineUp() {
 func (q *line) lineUp() {
 	if !q.queued && len(q.due) > 0 {
 		q.queued = true
-		q.share.lines.push(q)
+		q.share.lines.push(q.due[0].key.Topic.Account, q)
 	}
 }
 
@@ -181,7 +180,7 @@ func (s *endpoints) next(takeSlot func(*endpoint) bool) (*lane, *line) {
 // nextOf is like next, but for one share. A line at its limit is dropped from the share's queue until an attempt of its
 // endpoint ends or a function slot is granted.
 func (s *endpoints) nextOf(sh *share, takeSlot func(*endpoint) bool) (*lane, *line) {
-	for len(sh.lines) > 0 && s.free(sh) > 0 {
+	for !sh.lines.isEmpty() && s.free(sh) > 0 {
 		q := sh.lines.pop()
 		q.queued = false
 		if len(q.due) > 0 && s.hasRoom(q) && takeSlot(q.endpoint) {
@@ -204,20 +203,4 @@ func (s *endpoints) end(q *line) {
 	q.share.running--
 	q.endpoint.lineUp()
 	s.dropIfUnused(q.endpoint)
-}
-
-// queue is a FIFO queue.
-type queue[T comparable] []T
-
-func (q *queue[T]) push(item T) { *q = append(*q, item) }
-
-func (q *queue[T]) pop() T {
-	item := (*q)[0]
-	clear((*q)[:1])
-	*q = (*q)[1:]
-	return item
-}
-
-func (q *queue[T]) remove(item T) {
-	*q = slices.DeleteFunc(*q, func(other T) bool { return other == item })
 }

@@ -40,6 +40,7 @@ type leader struct {
 	*Courier
 	t         *testing.T
 	machine   *raftfsm.Machine
+	topic     sns.TopicKey // where subscribe and publish act
 	leaseless atomic.Bool
 	unsure    atomic.Bool // if set, proposals are applied but return an error
 	reports   atomic.Int64
@@ -53,7 +54,7 @@ type leader struct {
 func withLeader(t *testing.T, test func(t *testing.T, l *leader)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		l := &leader{t: t, machine: raftfsm.New(wal.NewBodies(), nil).WithoutRecovery()}
+		l := &leader{t: t, topic: topic, machine: raftfsm.New(wal.NewBodies(), nil).WithoutRecovery()}
 		l.do(raftfsm.Form{ClusterID: "c", Settings: raftfsm.Settings{HandleKeys: []raftfsm.HandleKey{{ID: 1, Key: [32]byte{1}}}}})
 		l.do(sns.CreateTopic{Topic: topic})
 		l.do(sqs.CreateQueue{Queue: deadLetters})
@@ -118,9 +119,9 @@ func (l *leader) apply(commands ...[]byte) raftfsm.Outcome {
 func (l *leader) publish(n int) {
 	for range n {
 		l.published++
-		m := sns.Message{TopicARN: sns.TopicARN("us-east-1", topic), Text: fmt.Append(nil, l.published)}
+		m := sns.Message{TopicARN: sns.TopicARN("us-east-1", l.topic), Text: fmt.Append(nil, l.published)}
 		binary.BigEndian.PutUint64(m.ID[8:], uint64(l.published))
-		l.do(sns.PublishBatch{Topic: topic, Entries: []sns.PublishEntry{{MessageID: m.ID}}}, sns.AppendMessage(nil, &m))
+		l.do(sns.PublishBatch{Topic: l.topic, Entries: []sns.PublishEntry{{MessageID: m.ID}}}, sns.AppendMessage(nil, &m))
 	}
 }
 
@@ -178,10 +179,10 @@ func (l *leader) subscribe(path string, a response, policy string) *hook {
 
 // subscribeTo creates and confirms a subscription with the given protocol and a dead-letter queue.
 func (l *leader) subscribeTo(p sns.Protocol, endpoint string, a response, attributes ...sns.Attribute) *hook {
-	h, id := &hook{key: sns.SubscriptionKey{Topic: topic}, response: a}, sha256.Sum256([]byte(endpoint))
+	h, id := &hook{key: sns.SubscriptionKey{Topic: l.topic}, response: a}, sha256.Sum256([]byte(endpoint))
 	copy(h.key.ID[:], id[:])
-	c := sns.Subscribe{Topic: topic, Subscription: h.key.ID, Protocol: p, Endpoint: endpoint, Attributes: append(attributes,
-		sns.Attribute{Name: sns.RedrivePolicy, Value: `{"deadLetterTargetArn":"arn:aws:sqs:us-east-1:000000000000:dead"}`},
+	c := sns.Subscribe{Topic: l.topic, Subscription: h.key.ID, Protocol: p, Endpoint: endpoint, Attributes: append(attributes,
+		sns.Attribute{Name: sns.RedrivePolicy, Value: `{"deadLetterTargetArn":"arn:aws:sqs:us-east-1:` + l.topic.Account + `:dead"}`},
 	)}
 	copy(c.Token[:], id[:])
 	l.hooks.Store(c.Endpoint, h)

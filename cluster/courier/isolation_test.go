@@ -141,3 +141,24 @@ func TestFunctionConcurrencyFollowsTheSettings(t *testing.T) {
 		}
 	})
 }
+
+func TestAccountsTakeTurnsWhenAllSlotsAreBusy(t *testing.T) {
+	withLeader(t, func(t *testing.T, l *leader) {
+		for i := range 4 * maxRunning {
+			l.subscribe(fmt.Sprint(i), response{200, time.Second}, "")
+		}
+		l.publish(1)
+		for l.census().Jobs < 4*maxRunning {
+			l.do(raftfsm.Pulse{})
+		}
+		time.Sleep(100 * time.Millisecond)
+		equal(t, "running", l.Stats().Running, maxRunning)
+
+		l.topic = sns.TopicKey{Account: "222222222222", Name: "t"}
+		l.do(sns.CreateTopic{Topic: l.topic})
+		other := l.subscribe("other", accepts, "")
+		l.publish(1)
+		time.Sleep(time.Second)
+		equal(t, "delivered for the other account when the first slots became free", other.count(200), 1)
+	})
+}
