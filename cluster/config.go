@@ -52,6 +52,9 @@ type Config struct {
 	// Seed holds the initial replicated settings of a new cluster. An existing cluster only compares its settings with
 	// it. Its cluster ID and keys are ignored. Default raftfsm.DefaultSettings.
 	Seed raftfsm.Settings
+	// SeedGiven names the settings of Seed that the operator specified. Other settings that are at their default are not
+	// compared.
+	SeedGiven []string
 	// Services are the services that the state machine runs. Default: SQS, SNS and IAM.
 	Services *raftfsm.Registry
 	// SetCommand returns the command line with which an operator can apply a value of Seed later. It may be nil.

@@ -99,6 +99,8 @@ type groupConfig struct {
 	ask func(context.Context)
 	// seed returns the initial settings for a new cluster.
 	seed func() raftfsm.Settings
+	// seedGiven is Config.SeedGiven.
+	seedGiven []string
 	// setCommand is Config.SetCommand.
 	setCommand func(raftfsm.NamedSetting) string
 	// fatal exits the process.

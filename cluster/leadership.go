@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -117,7 +118,7 @@ func (g *group) form(ctx context.Context, seed raftfsm.Settings) error {
 }
 
 // compareSettings logs, once, each stored setting that differs from the value this node was started with. It skips
-// values that are at their default, because the operator did not specify them.
+// defaults that the operator did not specify.
 func (g *group) compareSettings() {
 	settings := g.machine.Settings()
 	if settings.ClusterID == "" {
@@ -129,7 +130,7 @@ func (g *group) compareSettings() {
 		seed.SNSURL = settings.SNSURL                                       // each node would seed its own address
 		obeyed, defaults := settings.List(), raftfsm.DefaultSettings().List()
 		for i, given := range seed.List() {
-			if !seed.Differs(settings, given.Name) || given == defaults[i] {
+			if !seed.Differs(settings, given.Name) || given == defaults[i] && !slices.Contains(g.seedGiven, given.Name) {
 				continue
 			}
 			facts := []any{"setting", given.Name, "given", given.Value, "state", obeyed[i].Value}

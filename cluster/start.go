@@ -208,7 +208,7 @@ func (n *Node) openGroup(id store.Identity, dog *watchdog) (err error) {
 			seed.ClusterID, seed.Version = n.clusterID(), seedVersion(n.machine.Services(), seed, n.members.supported())
 			return seed
 		},
-		setCommand: c.SetCommand, ephemeral: c.Ephemeral, wrapFSM: c.wrapFSM,
+		seedGiven: c.SeedGiven, setCommand: c.SetCommand, ephemeral: c.Ephemeral, wrapFSM: c.wrapFSM,
 	}
 	if n.members.alone() {
 		n.aloneID = id.ClusterID

@@ -67,6 +67,17 @@ func TestChangedPublicURLNamesTheCommand(t *testing.T) {
 	testenv.Contains(t, s.log.String(), "holdfast settings set public-url 'http://new.test' --admin "+s.Admin)
 }
 
+func TestFlagThatRestatesADefaultIsComparedWithTheSetting(t *testing.T) {
+	t.Parallel()
+	data := t.TempDir()
+	serve(t, data, "--sns-queue-signatures", "off", "--purge-wait", "5s").stop()
+	s := serve(t, data, "--sns-queue-signatures", "on")
+	waitForLog(t, s, "holdfast settings set sns-queue-signatures ")
+	if log := s.log.String(); strings.Contains(log, "purge-wait") {
+		t.Errorf("a flag that was not given is reported: %s", log)
+	}
+}
+
 func TestDocumentedClusterListensOnTheNetwork(t *testing.T) {
 	page, err := os.ReadFile("../../docs/cluster.md")
 	if err != nil {

@@ -137,6 +137,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 		config.Console = b.adminTLS.advertised(b.adminPort.Addr())
 	}
 	config.Seed.SNSURL, config.APIURL = b.apiURL(), b.apiURLAt(peerHost(&config))
+	config.SeedGiven = f.given // a setting has the name of its flag
 	config.SetCommand = func(given raftfsm.NamedSetting) string { return f.setCommand(b.adminURL(), given) }
 	all := services.All()
 	if b.node, err = all.StartNode(ctx, config); err != nil {

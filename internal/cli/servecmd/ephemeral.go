@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"slices"
 
 	"github.com/alecthomas/kong"
 
@@ -62,27 +61,4 @@ func (f *serveFlags) makeEphemeralDir(log *slog.Logger) error {
 	f.leftovers.add(func() error { return os.RemoveAll(dir) })
 	log.Warn("this node is ephemeral: its queues and messages are deleted when it exits", "data", dir)
 	return nil
-}
-
-// flagSource identifies where a flag's value came from.
-type flagSource string
-
-const (
-	fromCommandLine flagSource = "the command line"
-	fromEnvironment flagSource = "the environment"
-	fromFile        flagSource = "the config file"
-	fromDefault     flagSource = "the default"
-)
-
-func (f *serveFlags) sourceOf(parsed *kong.Context, name string) flagSource {
-	flag := ServeFlag(parsed.Model, name)
-	switch _, inEnvironment := os.LookupEnv(flag.Envs[0]); {
-	case slices.ContainsFunc(parsed.Path, func(p *kong.Path) bool { return p.Flag == flag && !p.Resolved }):
-		return fromCommandLine
-	case inEnvironment && !isSetForClients(parsed.Model, flag):
-		return fromEnvironment
-	case slices.ContainsFunc(f.file.entries, func(e configEntry) bool { return e.key == name }):
-		return fromFile
-	}
-	return fromDefault
 }

@@ -93,6 +93,7 @@ type serveFlags struct {
 
 	masterKeys *keyring.Ring // keys read from --master-key-file
 
+	given     []string   // names of the flags that are not left to their defaults
 	leftovers *leftovers // removes the ephemeral data directory and the port file on exit
 }
 

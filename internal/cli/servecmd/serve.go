@@ -37,6 +37,7 @@ func (c *ServeCommand) Run(out *cmdutil.Console, parsed *kong.Context) error {
 		return err
 	}
 	c.tellDoubts(parsed, logger)
+	c.given = c.givenFlags(parsed)
 	if c.PrintConfig {
 		return c.printConfig(out.Stdout, parsed)
 	}
