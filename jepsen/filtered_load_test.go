@@ -9,7 +9,7 @@ import (
 // NewLoad fails unless a first message passes the filter and reaches the queue.
 func TestFilteredLoadsReachTheirQueue(t *testing.T) {
 	shareMachine(t)
-	options := bench.Options{Endpoints: []string{startNode(t).Endpoint()}, Connections: 1}
+	options := bench.Options{Endpoints: []string{startNode(t).Endpoint()}, Connections: 1, Unmatched: 3}
 	for _, phase := range []string{"put-events", "filtered-publish"} {
 		load, err := bench.NewLoad(t.Context(), options, phase)
 		if err != nil {

@@ -19,6 +19,9 @@ const (
 
 	eventPattern = `{"detail":{"kind":["order"],"total":[{"numeric":[">",100]}]}}`
 	filterPolicy = `{"kind":["order"],"total":[{"numeric":[">",100]}]}`
+
+	// unmatchedPolicy is the format of the filter policies, and of the patterns' details, that match no message.
+	unmatchedPolicy = `{"kind":["other-%d"]}`
 )
 
 // eventsJSON is the protocol of EventBridge.
@@ -47,9 +50,9 @@ func newFilteredLoad(ctx context.Context, o Options, phase string) (Load, error)
 	}
 	connect, newPut := t.createFilteredTopic, t.filteredPublish
 	if phase == phasePutEvents {
-		connect, newPut = t.createRule, putEvents
+		connect, newPut = t.createRules, putEvents
 	}
-	disconnect, err := connect(ctx)
+	disconnect, err := connect(ctx, o.Unmatched)
 	if err != nil {
 		deleteQueue()
 		return Load{}, err
@@ -82,10 +85,27 @@ func (w *worker) checkDelivery(ctx context.Context) error {
 	return errors.Join(errors.New("the first message did not reach the queue"), w.first)
 }
 
-func (t *target) createFilteredTopic(ctx context.Context) (cleanup func(), err error) {
-	return t.createTopic(ctx, rawDelivery+
-		"&Attributes.entry.2.key=FilterPolicyScope&Attributes.entry.2.value=MessageBody"+
-		"&Attributes.entry.3.key=FilterPolicy&Attributes.entry.3.value="+url.QueryEscape(filterPolicy))
+func filterAttributes(policy string) string {
+	return rawDelivery + "&Attributes.entry.2.key=FilterPolicyScope&Attributes.entry.2.value=MessageBody" +
+		"&Attributes.entry.3.key=FilterPolicy&Attributes.entry.3.value=" + url.QueryEscape(policy)
+}
+
+// createFilteredTopic subscribes the queue to a new topic. The queues of the unmatched subscriptions do not exist.
+func (t *target) createFilteredTopic(ctx context.Context, unmatched int) (cleanup func(), err error) {
+	if cleanup, err = t.createTopic(ctx, filterAttributes(filterPolicy)); err != nil {
+		return nil, err
+	}
+	c := newConnection(t.endpoints[0])
+	c.until(time.Now().Add(time.Minute))
+	defer c.close()
+	for i := range unmatched {
+		subscribe := fmt.Sprintf("Action=Subscribe&TopicArn=%s&Protocol=sqs&Endpoint=%s-%d", t.topic, strings.Replace(t.topic, ":sns:", ":sqs:", 1), i)
+		if _, err := t.ask(ctx, c, subscribe+filterAttributes(fmt.Sprintf(unmatchedPolicy, i)), "<SubscriptionArn>", "<"); err != nil {
+			cleanup()
+			return nil, fmt.Errorf("subscribe: %w", err)
+		}
+	}
+	return cleanup, nil
 }
 
 func (t *target) filteredPublish(host string, padded int) *request {
@@ -103,24 +123,39 @@ func putEvents(host string, padded int) *request {
 		text(escape(documentStart)).message(padded).text(escape(documentEnd) + `"}]}`)
 }
 
-// createRule adds a rule to the default bus, with the queue as its target. cleanup deletes the rule.
-func (t *target) createRule(ctx context.Context) (cleanup func(), err error) {
-	name := path.Base(t.queues[0])
-	response, err := t.callEvents(ctx, "PutRule", `{"Name":"`+name+`","EventPattern":`+strconv.Quote(eventPattern)+`}`)
-	if err != nil {
-		return nil, err
-	}
+// createRules adds the matching rule and the unmatched ones to the default bus. cleanup deletes them.
+func (t *target) createRules(ctx context.Context, unmatched int) (cleanup func(), err error) {
+	queue := path.Base(t.queues[0])
+	var rules []string
 	cleanup = func() { // errors are ignored, because a leftover rule is harmless
-		_, _ = t.callEvents(ctx, "RemoveTargets", `{"Rule":"`+name+`","Ids":["queue"]}`)
-		_, _ = t.callEvents(ctx, "DeleteRule", `{"Name":"`+name+`"}`)
+		for _, rule := range rules {
+			_, _ = t.callEvents(ctx, "RemoveTargets", `{"Rule":"`+rule+`","Ids":["queue"]}`)
+			_, _ = t.callEvents(ctx, "DeleteRule", `{"Name":"`+rule+`"}`)
+		}
 	}
-	ruleARN, _ := jsonFields.find(response, []byte(`"RuleArn":`))
-	queueARN := strings.NewReplacer(":events:", ":sqs:", ":rule/", ":").Replace(string(ruleARN))
-	if _, err := t.callEvents(ctx, "PutTargets", `{"Rule":"`+name+`","Targets":[{"Id":"queue","Arn":"`+queueARN+`"}]}`); err != nil {
-		cleanup()
-		return nil, err
+	for i := range 1 + unmatched {
+		rule, pattern := fmt.Sprintf("%s-%d", queue, i), eventPattern
+		if i > 0 {
+			pattern = fmt.Sprintf(`{"detail":`+unmatchedPolicy+`}`, i)
+		}
+		rules = append(rules, rule)
+		if err := t.createRule(ctx, rule, pattern, queue); err != nil {
+			cleanup()
+			return nil, err
+		}
 	}
 	return cleanup, nil
+}
+
+func (t *target) createRule(ctx context.Context, rule, pattern, queue string) error {
+	response, err := t.callEvents(ctx, "PutRule", `{"Name":"`+rule+`","EventPattern":`+strconv.Quote(pattern)+`}`)
+	if err != nil {
+		return err
+	}
+	ruleARN, _ := jsonFields.find(response, []byte(`"RuleArn":`))
+	queueARN := strings.NewReplacer(":events:", ":sqs:", ":rule/"+rule, ":"+queue).Replace(string(ruleARN))
+	_, err = t.callEvents(ctx, "PutTargets", `{"Rule":"`+rule+`","Targets":[{"Id":"queue","Arn":"`+queueARN+`"}]}`)
+	return err
 }
 
 func (t *target) callEvents(ctx context.Context, action, body string) ([]byte, error) {

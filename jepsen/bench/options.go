@@ -71,6 +71,7 @@ type Options struct {
 	Body        int           // bytes of a message body, 16 to 1 MiB; default 1,024
 	Batch       int           // messages per send, 1 (default) to 10
 	Queues      int           // number of queues, default 1; each connection uses one queue
+	Unmatched   int           // for put-events and filtered-publish, additional rules or subscriptions that match no message
 	Groups      int           // message groups; default 0, which means standard queues
 	Phases      []string      // default: all of Phases()
 	Backlogs    []string      // scenarios for Backlog: all, half, expiring; default all three

@@ -39,6 +39,7 @@ var groups = []group{
 	{"leader", (*rig).leader},
 	{"echo", (*rig).echo},
 	{"events", (*rig).events},
+	{"matching", (*rig).matching},
 	{"single", (*rig).single},
 	{"tail", (*rig).tail},
 	{"idle", (*rig).idle},
@@ -137,6 +138,28 @@ func (r *rig) events(ctx context.Context) error {
 	puts, publishes := samples[:len(r.columns)], samples[len(r.columns):]
 	for i, s := range puts {
 		s.add(s.workload.String(), "fraction of Publish throughput", s.Rate()/publishes[i].Rate())
+	}
+	return nil
+}
+
+// matching compares the cost of a message that passes many filter policies or rules with that of a plain send.
+func (r *rig) matching(ctx context.Context) error {
+	for _, w := range []workload{
+		{phase: "filtered-publish", nodes: 1, unmatched: 9},
+		{phase: "filtered-publish", nodes: 1, unmatched: 199},
+		{phase: "put-events", nodes: 1, unmatched: 9},
+		{phase: "put-events", nodes: 1, unmatched: 299},
+		{phase: "put-events", nodes: 1, unmatched: 899}, // beyond sns.MaxSteps, events are acknowledged before they are matched
+	} {
+		samples, err := r.run(ctx, w, workload{phase: "send", nodes: 1})
+		if err != nil {
+			return err
+		}
+		matched, plain := samples[:len(r.columns)], samples[len(r.columns):]
+		for i, s := range matched {
+			s.add(w.String(), "CPU relative to a send", s.cost()/plain[i].cost())
+			s.add(w.String(), "messages/s", s.Rate())
+		}
 	}
 	return nil
 }

@@ -32,6 +32,7 @@ type workload struct {
 	connections int     // default 64
 	pace        float64 // target rate; see turn.Turn.Pace
 	body        int     // bytes of a message; default 1,024
+	unmatched   int     // see bench.Options.Unmatched
 
 	production    bool      // one node with signed requests, TLS, encryption and an audit log
 	auditData     bool      // the audit log includes sends, receives and deletes
@@ -63,6 +64,9 @@ func (w workload) String() string {
 	}
 	if w.body > 0 {
 		name += fmt.Sprintf(", %d KiB", w.body>>10)
+	}
+	if w.unmatched > 0 {
+		name += fmt.Sprintf(", 1 match of %d", 1+w.unmatched)
 	}
 	if w.production {
 		name += ", production"
@@ -137,6 +141,6 @@ func (d deployment) load(ctx context.Context, w workload, o options, turns int) 
 	}
 	return bench.NewLoad(ctx, bench.Options{
 		Endpoints: endpoints, Signer: d.signer, Duration: 2 * time.Duration(turns) * o.duration, Floor: w.echo, Binary: o.build,
-		Client: cmp.Or(w.client, bench.Raw), Connections: w.connections, Body: w.body, TLS: d.tls,
+		Client: cmp.Or(w.client, bench.Raw), Connections: w.connections, Body: w.body, Unmatched: w.unmatched, TLS: d.tls,
 	}, w.phase)
 }
