@@ -13,6 +13,8 @@ import (
 
 const alarmsEvery = 5 * time.Second
 
+func alarmPages() []page { return []page{{"GET /alarms", alarmsPage}, {"GET /alarm", alarmPage}} }
+
 func alarmPath(account, name string) string {
 	return "/alarm" + viewQuery{"account": account, "name": name}.With()
 }

@@ -8,13 +8,13 @@ import (
 	"holdfast.internal/internal/httpapi/awsclient"
 )
 
-// api calls SQS and SNS actions as the signed-in user.
+// api calls AWS actions as the signed-in user.
 type api struct {
 	*awsclient.Clients
 	lastStatus int
 }
 
-// api returns SQS and SNS clients for an account. Changes must go through resourceForm.serve, which checks the HTTP
+// api returns AWS clients for an account. Changes must go through resourceForm.serve, which checks the HTTP
 // method and the console mode.
 func (v *request) api(account string) *api {
 	a := &api{}
@@ -37,8 +37,8 @@ func (a *api) routeError(err error) *admin.RouteError {
 	return &admin.RouteError{Status: status, Text: awsclient.Cause(err).Error(), OutcomeUnknown: status >= http.StatusInternalServerError}
 }
 
-// mayCall returns nil if the user may call an action on a queue or topic, and otherwise the reason why not. name is
-// empty for a resource that is about to be created.
+// mayCall returns nil if the user may call an action on a resource, and otherwise the reason why not. name is
+// that of a trouble.Subject, or empty for a resource that is about to be created.
 func (v *request) mayCall(action, account, name string) error {
 	if v.server.Mode != Full {
 		return errReadOnly
@@ -50,5 +50,7 @@ func (v *request) mayCall(action, account, name string) error {
 type action struct {
 	Label, Path string
 	Primary     bool
+	Danger      bool  // the change cannot be undone
+	Direct      bool  // the button submits the form at Path, which has no fields, without showing it
 	Denied      error // why the button is disabled
 }

@@ -15,6 +15,10 @@ import (
 
 const busesEvery = 5 * time.Second
 
+func busPages() []page {
+	return slices.Concat([]page{{"GET /buses", busesPage}, {"GET /bus", busPage}}, withForm("/bus/match", busMatchPage))
+}
+
 // busRef identifies an event bus. Its pages take the name in the query, not the path, because ".." is a valid bus name.
 type busRef struct{ Account, Name string }
 

@@ -19,6 +19,7 @@ const (
 	checkboxField = "checkbox"
 	choiceField   = "choice"
 	documentField = "document" // a JSON document
+	linesField    = "lines"    // plain text of several lines
 	queueField    = "queue"    // text, with the account's queues as suggestions
 )
 
@@ -28,10 +29,14 @@ type field struct {
 	Kind              string
 	Default           string
 	Choices           []choice
+	Suggestions       []string // values that a text field offers
 	Min, Max          int
 	Required          bool
+	Optional          bool // a number field may be empty
 	ReadOnly          bool
 	Parameter         bool // true if Name is not the name of an AWS attribute
+	// Aliases are the words, besides Name, by which the API's error messages refer to the field.
+	Aliases []string
 }
 
 type choice struct{ Value, Label string }
@@ -43,12 +48,15 @@ type fieldGroup struct {
 	Folded bool // the group is collapsed unless a field has a non-default value
 }
 
-// resourceForm creates or edits a queue, topic or subscription. It is the template data for form.html.
+// resourceForm creates or edits a resource. Without fields, it asks for confirmation. It is the template data for
+// form.html.
 //
 // The page carries each field's original value beside it. A submission sends only the fields that differ, so it does
 // not undo what someone else changed while the page was open.
 type resourceForm struct {
 	Title, Submit, Cancel string // Cancel is the path that the cancel button links to
+	Intro                 string // shown above the fields
+	Danger                bool   // the change cannot be undone
 	Account               string
 	Groups                []fieldGroup
 	Values, Original      map[string]string
@@ -57,6 +65,7 @@ type resourceForm struct {
 
 	Denied  error
 	Problem *admin.RouteError
+	Invalid string   // name of the field that Problem is about, if known
 	Applied []string // changes that succeeded before Problem occurred
 
 	frame view
@@ -101,6 +110,8 @@ func (f *field) stored(value string) string {
 			return compact.String()
 		}
 		return strings.TrimSpace(value)
+	case linesField:
+		return value
 	}
 	return strings.TrimSpace(strings.NewReplacer("\r", "", "\n", "").Replace(value))
 }
@@ -134,7 +145,7 @@ func (f *resourceForm) applied(name string) {
 // Open reports whether a folded group starts expanded.
 func (f *resourceForm) Open(group fieldGroup) bool {
 	return slices.ContainsFunc(group.Fields, func(field field) bool {
-		return field.stored(f.Values[field.Name]) != field.stored(field.Default) || f.changed(field.Name)
+		return field.stored(f.Values[field.Name]) != field.stored(field.Default) || f.changed(field.Name) || field.Name == f.Invalid
 	})
 }
 
@@ -142,11 +153,16 @@ func (f *resourceForm) Open(group fieldGroup) bool {
 type formInput struct {
 	field
 	Value, Original string
+	Problem         string // why the value was rejected
 }
 
 // Input pairs a field with its values.
 func (f *resourceForm) Input(of field) formInput {
-	return formInput{of, f.Values[of.Name], f.Original[of.Name]}
+	input := formInput{field: of, Value: f.Values[of.Name], Original: f.Original[of.Name]}
+	if of.Name == f.Invalid {
+		input.Problem = f.Problem.Text
+	}
+	return input
 }
 
 // serve shows the form or, for a POST, submits it. save applies the changes and returns the path to redirect to.
@@ -157,6 +173,7 @@ func (f *resourceForm) serve(v *request, save func(*api) (string, error)) error 
 			return v.redirect(next)
 		}
 		f.Problem, f.frame.Status = problem, problem.Status
+		f.Invalid = cmp.Or(f.Invalid, f.mentionedField(problem))
 	}
 	f.suggestQueues(v)
 	f.frame.Template, f.frame.Data = "form.html", f

@@ -28,10 +28,18 @@ func (c creation) button(v *request) action {
 	return action{Label: "Create " + c.noun, Path: pathOf(c.section, "create") + query.With(), Primary: true, Denied: denied}
 }
 
+// accountFields returns the field for the owner of a new resource. Only the operator has a choice.
+func (v *request) accountFields() []field {
+	if !v.session.Caller.Operator {
+		return nil
+	}
+	return []field{{Name: "Account", Label: "Account", Parameter: true, Required: true, Help: "The 12-digit ID of the owner."}}
+}
+
 func (c creation) form(v *request, groups []fieldGroup) *resourceForm {
 	details := fieldGroup{Legend: "Details", Fields: []field{
 		{
-			Name: "Name", Label: "Name", Parameter: true, Required: true,
+			Name: "Name", Label: "Name", Parameter: true, Required: true, Aliases: []string{"alphanumeric"},
 			Help: "Up to " + strconv.Itoa(c.maxName) + " letters, digits, hyphens and underscores. A FIFO name must end in .fifo.",
 		},
 		{
@@ -39,9 +47,7 @@ func (c creation) form(v *request, groups []fieldGroup) *resourceForm {
 			Choices: []choice{{"standard", "Standard"}, {"fifo", "FIFO"}}, Help: "The type cannot be changed later.",
 		},
 	}}
-	if v.session.Caller.Operator {
-		details.Fields = append(details.Fields, field{Name: "Account", Label: "Account", Parameter: true, Required: true, Help: "The 12-digit ID of the owner."})
-	}
+	details.Fields = append(details.Fields, v.accountFields()...)
 	button := c.button(v)
 	f := &resourceForm{
 		Title: button.Label, Submit: button.Label, Cancel: pathOf(c.section), Denied: button.Denied,
@@ -60,11 +66,11 @@ func (c creation) check(v *request, f *resourceForm) (name string, fifo bool, er
 	name, fifo = f.value("Name"), f.value("Type") == "fifo"
 	switch {
 	case !arns.IsAccountID(f.Account):
-		return "", false, refusef(http.StatusBadRequest, "the account ID must have 12 digits")
+		return "", false, f.reject("Account", "the account ID must have 12 digits")
 	case fifo && !sqs.IsFIFO(name):
-		return "", false, refusef(http.StatusBadRequest, "the name of a FIFO %s must end in .fifo", c.noun)
+		return "", false, f.reject("Name", "the name of a FIFO %s must end in .fifo", c.noun)
 	case !fifo && sqs.IsFIFO(name):
-		return "", false, refusef(http.StatusBadRequest, "a name that ends in .fifo requires the type FIFO")
+		return "", false, f.reject("Type", "a name that ends in .fifo requires the type FIFO")
 	}
 	var existing struct {
 		CreatedMS int64 `json:"created_ms"`
@@ -72,7 +78,7 @@ func (c creation) check(v *request, f *resourceForm) (name string, fifo bool, er
 	opened, _ := strconv.ParseInt(f.Hidden["opened"], 10, 64) // 0 if invalid, which skips the existence check below
 	route := pathOf(c.section, f.Account, name)
 	if v.may(http.MethodGet, route) == nil && v.get(route, &existing) == nil && existing.CreatedMS <= opened {
-		return "", false, refusef(http.StatusConflict, "a %s named %s already exists", c.noun, name)
+		return "", false, f.blame("Name", refusef(http.StatusConflict, "a %s named %s already exists", c.noun, name))
 	}
 	return name, fifo, nil
 }

@@ -48,7 +48,10 @@ var queueGroups = []fieldGroup{
 		},
 	}},
 	{Legend: "Dead-letter queue", Fields: []field{
-		{Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Parameter: true, Help: "An existing queue of the same type, or empty for none."},
+		{
+			Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Parameter: true, Aliases: deadLetterAliases,
+			Help: "An existing queue of the same type, or empty for none.",
+		},
 		{
 			Name: "MaxReceiveCount", Label: "Maximum receives", Kind: numberField, Parameter: true, Default: "5", Min: 1, Max: sqs.MaxRedriveCount,
 			Help: "Receives before a message is dead-lettered.",
@@ -59,6 +62,8 @@ var queueGroups = []fieldGroup{
 		{Name: "RedriveAllowPolicy", Label: "Redrive allow policy", Kind: documentField, Help: "JSON that defines which queues can use this one as their dead-letter queue."},
 	}},
 }
+
+var deadLetterAliases = []string{"RedrivePolicy", "deadLetterTargetArn"}
 
 var contentBasedField = field{
 	Name: "ContentBasedDeduplication", Label: "Content-based deduplication", Kind: checkboxField, Help: "Uses a hash of the body as the deduplication ID.",

@@ -36,7 +36,10 @@ func subscriptionGroups(endpoint []field) []fieldGroup {
 	return []fieldGroup{
 		{Legend: "Details", Fields: endpoint},
 		{Legend: "Delivery", Fields: []field{
-			{Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Parameter: true, Help: "Optional. Receives messages that cannot be delivered."},
+			{
+				Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Parameter: true, Aliases: deadLetterAliases,
+				Help: "Optional. Receives messages that cannot be delivered.",
+			},
 			{Name: "RawMessageDelivery", Label: "Enable raw message delivery", Kind: checkboxField, Help: "Omits the JSON envelope (SQS and HTTP/S only)."},
 			{
 				Name: "AllowTopic", Label: "Allow the topic in queue policies", Kind: checkboxField, Parameter: true, Default: "true",
@@ -72,12 +75,12 @@ func createSubscription(v *request) error {
 		protocol, endpoint := f.value("Protocol"), f.value("Endpoint")
 		if protocol == "sqs" {
 			if arn, _ := arns.Parse(endpoint); arn.Service != "sqs" && !sqs.ValidQueueName(endpoint) {
-				return "", refusef(http.StatusBadRequest,
+				return "", f.reject("Endpoint",
 					"the protocol SQS needs a queue name or ARN as the endpoint; for a webhook URL, email address or function, choose the matching protocol")
 			}
 			endpoint = a.queueARN(endpoint)
 			if err := v.prepareQueue(a, f, endpoint, t.ARN); err != nil {
-				return "", err
+				return "", f.blame("Endpoint", err)
 			}
 		}
 		attributes, err := v.changedSubscriptionAttributes(a, f, t.ARN)
@@ -158,7 +161,7 @@ func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, 
 	// Validate the new policy now. If SNS rejected it later, the old policy would be left with the new scope.
 	_, err := sns.ParseFilterPolicy(attributes[policy], wanted)
 	if invalid, ok := errors.AsType[*sns.Error](err); ok {
-		return nil, refusef(http.StatusBadRequest, "%s", awsclient.WithoutPosition(words.SNS(invalid)))
+		return nil, f.reject(policy, "%s", awsclient.WithoutPosition(words.SNS(invalid)))
 	}
 	return []string{scope, policy}, nil
 }
@@ -189,7 +192,7 @@ func (v *request) changedSubscriptionAttributes(a *api, f *resourceForm, topicAR
 	}
 	target := a.queueARN(f.value("DeadLetterQueue"))
 	attributes["RedrivePolicy"] = jsonObject("deadLetterTargetArn", target)
-	return attributes, v.prepareQueue(a, f, target, topicARN)
+	return attributes, f.blame("DeadLetterQueue", v.prepareQueue(a, f, target, topicARN))
 }
 
 // prepareQueue checks that a queue exists, which SNS does not check, and allows the topic to send to it. It runs before

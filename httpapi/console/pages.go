@@ -1,23 +1,26 @@
 package console
 
+import "slices"
+
 // page is a route below /console/. It requires sign-in if the admin port requires authentication.
 type page struct {
 	pattern string
 	serve   func(*request) error // must write nothing if it fails, since the error is rendered as a page
 }
 
-func pages() []page {
+func pages() []page { return slices.Concat(corePages(), busPages(), schedulePages(), alarmPages()) }
+
+// withForm returns the two routes of a page that shows a form and handles its submission.
+func withForm(path string, serve func(*request) error) []page {
+	return []page{{"GET " + path, serve}, {"POST " + path, serve}}
+}
+
+func corePages() []page {
 	return []page{
 		{"GET /{$}", overviewPage},
 		{"GET /findings", findingsPage},
 		{"GET /cluster", clusterPage},
-		{"GET /alarms", alarmsPage},
-		{"GET /alarm", alarmPage},
-		{"GET /buses", busesPage},
-		{"GET /bus", busPage},
-		{"GET /bus/match", busMatchPage},
-		{"POST /bus/match", busMatchPage},
-		{"GET /schedules", schedulesPage},
+		{"GET /done", donePage},
 
 		{"GET /queues/create", createQueue},
 		{"POST /queues/create", createQueue},

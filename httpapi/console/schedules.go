@@ -13,6 +13,8 @@ import (
 
 const schedulesEvery = 5 * time.Second
 
+func schedulePages() []page { return []page{{"GET /schedules", schedulesPage}} }
+
 // schedulePath returns the URL of a group's schedule list, filtered to one schedule if name is GROUP/SCHEDULE.
 func schedulePath(account, name string) string {
 	group, schedule, _ := strings.Cut(name, "/")

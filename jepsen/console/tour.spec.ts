@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, expectAccessible, picture, test } from "./fixtures/index.ts";
 import { expectToFit, narrow, wide } from "./fixtures/looks.ts";
 import { stockShop } from "./fixtures/shop.ts";
@@ -14,8 +14,10 @@ test.beforeEach(async ({ page, watch }) => {
 
 /** The patterns of the pages that the console has. */
 function registeredPages(): string[] {
-  const source = readFileSync(new URL("../../httpapi/console/pages.go", import.meta.url), "utf8");
-  const patterns = source.match(/(?<="GET )[^"]+/g) ?? [];
+  const directory = new URL("../../httpapi/console/", import.meta.url);
+  const files = readdirSync(directory).filter((name) => /(?<!_test)\.go$/.test(name));
+  const source = files.map((name) => readFileSync(new URL(name, directory), "utf8")).join("");
+  const patterns = source.match(/(?<=\{"GET |withForm\(")\/[^"]*/g) ?? [];
   expect(patterns).toContain("/queues");
   return patterns.filter((pattern) => !notPages.test(pattern));
 }

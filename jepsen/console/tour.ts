@@ -13,10 +13,10 @@ export interface Stop {
   quotes?: boolean;
 }
 
-/** The ends of the paths of pages.go that answer with something other than HTML. */
+/** The ends of the paths that answer with something other than HTML. */
 export const notPages = /\/(body|command|decoded|events)$/;
 
-/** Every page of httpapi/console/pages.go. */
+/** Every page of the console. */
 export function tour(shop: Shop): Stop[] {
   const queue = (path: string) => `/queues/${account}/${path}`;
   const topic = `/topics/${account}/order-events`;
@@ -51,6 +51,7 @@ export function tour(shop: Shop): Stop[] {
     { name: "keys", path: "/", act: (page) => page.keyboard.press("?") },
     { name: "advice", path: "/findings?only=advice" },
     { name: "cluster", path: "/cluster" },
+    { name: "done", path: `/done?noun=alarm&verb=created&type=alarm&account=${account}&name=${text}` },
     { name: "alarms", path: "/alarms", quotes: true },
     { name: "alarm", path: `/alarm?account=${account}&name=${text}`, quotes: true },
     { name: "queues", path: "/queues" },
