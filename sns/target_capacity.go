@@ -9,17 +9,45 @@ import (
 // An accepted event is never dropped for lack of capacity. New events are rejected while a
 // destination that they would reach is at its limit, and accepted ones wait beyond that (see mustWait).
 
-// admitEvents returns an error if a bus must reject the events of c.
+// admitEvents returns an error if a bus must reject the events of c. It may remove events that no target matches.
 func (s *State) admitEvents(at *Moment, t *topic, c *PublishEvents) *Error {
-	switch {
-	case c.Admission == target.FromClient:
+	isBacklogged := func() bool { return len(c.Events) > 0 && s.isBacklogged(at, t, len(c.Events), sizeOfEvents(c.Events)) }
+	switch c.Admission {
+	case target.FromClient:
 		return s.checkEvents(at, t, c.Events, false)
-	case s.isBacklogged(at, t, len(c.Events), sizeOfEvents(c.Events)) && s.isCongested(t):
-		return throttled()
-	case c.Admission == target.Deferred:
+	case target.Deferred:
+		if at.Backpressure || isBacklogged() { // a full bus must not block a change that no rule is interested in
+			c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e EventEntry) bool { return s.matchesNoTarget(at, t, e.JSON) })
+		}
+		if isBacklogged() {
+			return throttled()
+		}
 		return s.checkTargets(at, t, c.Events, false)
+	case target.Urgent:
+		if isBacklogged() && s.isCongested(t) {
+			return throttled()
+		}
 	}
 	return nil
+}
+
+// matchesNoTarget reports whether the entry's remaining steps suffice to find that no target of a bus matches an event.
+func (s *State) matchesNoTarget(at *Moment, t *topic, text []byte) bool {
+	event := &target.Event{JSON: text, IngestedAt: at.Now}
+	for sub := range t.receivers.All {
+		if s.left <= 0 {
+			return false
+		}
+		if sub.target().transient {
+			continue
+		}
+		match := at.Owner.Match(t.ref(sub), event)
+		if spend(&s.left, 1+match.Steps); match.Matched || match.Invalid {
+			return false
+		}
+	}
+	spend(&s.left, len(text)/parsedBytesPerStep)
+	return true
 }
 
 func sizeOfEvents(events []EventEntry) (size int) {

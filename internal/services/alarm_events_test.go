@@ -14,6 +14,7 @@ import (
 	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/httpapi"
 	"holdfast.internal/raftfsm"
 )
 
@@ -173,11 +174,7 @@ func TestAlarmCallsAreThrottledWhileTheTargetOfTheirEventIsFull(t *testing.T) {
 		n.Expect(`PATCH /accounts/`+account+` {"max_messages":1}`, "^200 ")
 		n.send()
 		n.putAlarms(alarms)
-		names := make([]string, alarms)
-		for i := range names {
-			names[i] = fmt.Sprintf(`"a%d"`, i)
-		}
-		n.cloudWatch("DeleteAlarms", `{"AlarmNames":[`+strings.Join(names, ",")+`]}`)
+		n.cloudWatch("DeleteAlarms", alarmNames(alarms))
 	})
 	runDenyNode(t, "account at its quota, and a rule matches", raftfsm.StateVersion, func(n *denyNode) {
 		n.routeAlarmEvents("Configuration Change")
@@ -189,6 +186,30 @@ func TestAlarmCallsAreThrottledWhileTheTargetOfTheirEventIsFull(t *testing.T) {
 			n.T.Errorf("got %v, want throttling", err)
 		}
 	})
+}
+
+func TestUnmatchedAlarmEventsAreNotStoredWhileTheDiskIsFull(t *testing.T) {
+	runSmallNode(t, func(small *smallNode) {
+		n := &denyNode{Node: small.Node, as: httpapi.Principal{Account: account}}
+		n.Must(n.SQS.CreateQueue(n.T.Context(), &awssqs.CreateQueueInput{QueueName: new("spare")}))
+		n.routeAlarmEvents("State Change")
+		n.putAlarms(100)
+		small.disk.Store(-140 << 20)
+		time.Sleep(5 * time.Second)
+		for i := range 30 {
+			n.cloudWatch([]string{"DisableAlarmActions", "EnableAlarmActions"}[i%2], alarmNames(100))
+		}
+		n.cloudWatch("DeleteAlarms", alarmNames(100))
+	})
+}
+
+// alarmNames returns a request with the names of the alarms that putAlarms creates.
+func alarmNames(count int) string {
+	names := make([]string, count)
+	for i := range names {
+		names[i] = fmt.Sprintf(`"a%d"`, i)
+	}
+	return `{"AlarmNames":[` + strings.Join(names, ",") + `]}`
 }
 
 // routeFiringAlarms creates a queue that is far beyond its quota, and sends it the events of alarms that enter ALARM.
@@ -236,7 +257,6 @@ func (n *denyNode) congestDefaultBus() (arn string, messages int) {
 		time.Sleep(3 * time.Minute)
 		for i := range alarms {
 			n.cloudWatch("SetAlarmState", fmt.Sprintf(`{"AlarmName":"a%d","StateValue":"OK","StateReason":"r"}`, i))
-			time.Sleep(10 * time.Millisecond) // lets ticks discard the events that no rule matches
 		}
 	}
 	time.Sleep(3 * time.Minute)

@@ -124,7 +124,8 @@ func eventsDelayed(held cloudwatch.HeldEvents) trouble.Problem {
 		Kind: "alarm-events-delayed", Severity: trouble.Critical, Subject: subjectOf(held.Oldest), Since: held.Since,
 		Describe: func(site trouble.Site) (string, string) {
 			return fmt.Sprintf("The default bus is full, so it has yet to accept %s about the account's alarms, the oldest about this one. "+
-					"Alarms still notify their topics, but cannot be edited. Consume the messages of the bus's full targets, or remove those targets.",
+					"Alarms still notify their topics, but cannot be edited. Consume the messages of the bus's full targets, "+
+					"or free disk space and memory if the cluster is short of them.",
 					plural(held.Count, "event")),
 				trouble.CommandLine("holdfast", "bus", "list", "--account", held.Oldest.Account, "--admin", site.Admin)
 		},

@@ -14,7 +14,7 @@ var stateErrors = map[string]*awsapi.Error{
 	cloudwatch.TooManyAlarms: errLimitExceeded.With(fmt.Sprintf("The cluster has reached its limit of %d alarms.", cloudwatch.MaxAlarms)),
 	cloudwatch.TooManyTags:   errInvalidParameter.With(fmt.Sprintf("An alarm can have at most %d tags.", cloudwatch.MaxTags)),
 	cloudwatch.BusFull: errThrottling.With("Nothing was changed, because the default event bus has no capacity for the event about this change. " +
-		"The bus or the target of a rule that matches the event is full. Consume the messages of the full targets, or remove those targets."),
+		"The bus, a target of its rules, or the cluster is full. Run holdfast doctor to see which."),
 	cloudwatch.TooManySeries: errLimitExceeded.With(fmt.Sprintf("The cluster has reached its limit of %d custom metrics. "+
 		"Each combination of name, dimensions and unit counts until a day after its last datapoint was put.", cloudwatch.MaxSeries)),
 }
