@@ -22,10 +22,12 @@ type Stalled struct {
 	BreakerOpen  bool // set by the caller, because State does not track circuit breakers
 }
 
-// Route names the queues that receive the copies for a confirmed subscription.
+// Route names what receives the copies for a confirmed subscription.
 type Route struct {
 	Subscription SubscriptionID
-	Owner        string   // account that owns the subscription
+	Owner        string // account that owns the subscription
+	Protocol     Protocol
+	Endpoint     string   // not masked
 	Queue        QueueARN // zero unless the protocol is SQS
 	DeadLetters  QueueARN // zero without a RedrivePolicy
 }
@@ -56,7 +58,7 @@ func (t *topic) checkup(maxRoutes int) *Checkup {
 		if len(c.Routes) == maxRoutes {
 			break
 		}
-		route := Route{Subscription: sub.id, Owner: sub.owner, DeadLetters: sub.extra().redrive}
+		route := Route{Subscription: sub.id, Owner: sub.owner, Protocol: sub.protocol, Endpoint: sub.endpoint, DeadLetters: sub.extra().redrive}
 		if sub.protocol == SQS {
 			route.Queue, _ = parseQueueARN(sub.endpoint)
 		}

@@ -15,6 +15,7 @@ func (s *server) nodeRoutes() []adminapi.Route {
 		adminapi.NewRoute("GET /cluster", "GetCluster", monitors, s.getCluster).In(adminhttp.Control),
 		adminapi.NewRoute("GET /digest", "GetDigest", monitors, s.getDigest),
 		adminapi.NewRoute("GET /trouble", "ListFindings", adminapi.Readers(adminapi.QueryAccount), s.getTrouble),
+		adminapi.NewRoute("GET /flow", "GetFlowMap", adminapi.Readers(s.flowTarget), s.whenReady(s.getFlow)),
 		adminapi.NewRoute("GET /history", "GetTotalHistory", adminapi.Readers(adminapi.QueryAccount), s.whenReady(s.getTotalHistory)),
 		adminapi.NewRoute("GET /tasks", "ListRunningTasks", adminapi.Readers(ownAccount), s.whenReady(s.getRunningTasks)),
 		adminapi.NewRoute("GET /caller", "GetCaller", anyCaller, s.whenReady(s.getCaller)).In(adminhttp.Control),

@@ -121,6 +121,7 @@ type server struct {
 	attempts   signInAttempts
 
 	examination examination
+	flow        flowCache
 	searching   sync.Mutex // held during a message search, so that only one runs at a time
 }
 

@@ -16,7 +16,7 @@ import (
 func SQS(port adminapi.Port) adminapi.Part {
 	s := port.(*server)
 	return adminapi.Part{
-		Routes: s.queueRoutes(), Collect: s.collectSQS,
+		Routes: s.queueRoutes(), Collect: s.collectSQS, Flow: addQueueFlow,
 		Resources: []adminapi.ResourceType{{
 			Type: trouble.QueueSubject, Metric: "holdfast_sqs_findings", MetricHelp: "Active problems found on a queue.",
 			Lookup: func(account, name string) *policy.Resource {
@@ -32,7 +32,7 @@ func SQS(port adminapi.Port) adminapi.Part {
 func SNS(port adminapi.Port) adminapi.Part {
 	s := port.(*server)
 	return adminapi.Part{
-		Routes: s.topicRoutes(), Collect: s.collectSNS,
+		Routes: s.topicRoutes(), Collect: s.collectSNS, Flow: s.addTopicFlow,
 		Resources: []adminapi.ResourceType{{
 			Type: trouble.TopicSubject, Metric: "holdfast_sns_findings", MetricHelp: "Active problems found on a topic.",
 			Lookup: func(account, name string) *policy.Resource {

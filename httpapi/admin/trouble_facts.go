@@ -22,8 +22,15 @@ func reportLife(r *trouble.Report) time.Duration {
 type examination struct {
 	mu     sync.Mutex
 	report *trouble.Report
+	facts  *trouble.Facts // the input of report
 	at     sqs.Time
 	ready  bool
+}
+
+func (e *examination) latest() (*trouble.Report, *trouble.Facts) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.report, e.facts
 }
 
 // examine returns a recent trouble report. If fresh is set, the report's computation began after this call did; callers
@@ -35,7 +42,8 @@ func (s *server) examine(fresh bool) *trouble.Report {
 	now := s.Node.Now()
 	ready, _ := s.Node.Ready()
 	if fresh && e.at <= asked || e.report == nil || ready != e.ready || now.Sub(e.at).Abs() >= reportLife(e.report) {
-		e.report, e.at, e.ready = trouble.Examine(s.troubleFacts(now), e.report), now, ready
+		e.facts = new(s.troubleFacts(now))
+		e.report, e.at, e.ready = trouble.Examine(*e.facts, e.report), now, ready
 	}
 	return e.report
 }

@@ -19,6 +19,7 @@ func corePages() []page {
 	return []page{
 		{"GET /{$}", overviewPage},
 		{"GET /findings", findingsPage},
+		{"GET /map", mapPage},
 		{"GET /cluster", clusterPage},
 		{"GET /done", donePage},
 

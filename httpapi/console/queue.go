@@ -17,6 +17,7 @@ type queueView struct {
 	Tasks    []admin.MoveTask
 	Mappings lambdaadmin.MappingList
 	Alarms   alarmCard
+	Flow     *flowView
 	Messages messageList
 	Cells    map[string]string
 
@@ -49,6 +50,9 @@ func queuePage(v *request) error {
 	if data.Alarms, err = v.alarmsOn("queue", q.Account, q.Name, data.Cells); err != nil {
 		return err
 	}
+	if data.Flow, err = v.neighborhood(trouble.Subject{Type: trouble.QueueSubject, Account: q.Account, Name: q.Name}); err != nil {
+		return err
+	}
 	if !v.polled() {
 		data.URL, data.ARN = v.queueURL(q), v.session.Caller.ARNs().Queue(arns.Key{Account: q.Account, Name: q.Name})
 		data.Trouble, data.Advice, data.Unexamined = v.queueFindings(q)
@@ -63,14 +67,14 @@ func queuePage(v *request) error {
 		}
 	}
 	return v.render(view{
-		Template: "queue.html", Title: q.Name, Section: "queues", Crumbs: []crumb{{"Queues", "/queues"}}, SearchIn: q.String(), Data: data,
+		Template: "queue.html", Title: q.Name, Section: "queues", Crumbs: []crumb{{"Queues", "/queues"}}, SearchIn: q.String(), Data: data, Flow: data.Flow,
 		Every: 2 * time.Second, Live: func() live { return live{Cells: data.Cells, Rows: data.Messages.rows()} },
 	})
 }
 
 func (v *request) queueFindings(q queueRef) (urgent, advice []findingRow, err error) {
 	var found trouble.Selection
-	err = v.get("/trouble"+viewQuery{"account": q.Account, "queue": q.Name}.With("fresh", true), &found)
+	err = v.get("/trouble"+viewQuery{"account": q.Account, "queue": q.Name}.With("fresh", v.needsFresh()), &found)
 	urgent, advice = splitAdvice(v.findingRows(found.Findings))
 	return urgent, advice, err
 }

@@ -42,10 +42,9 @@ func queuesPage(v *request) error {
 	return v.render(view{Template: "queues.html", Title: "Queues", Section: "queues", Data: list, Every: 5 * time.Second, Live: list.live})
 }
 
-// listQueues requests fresh statistics for a page load, which may follow a change. Polls share cached statistics.
 func (v *request) listQueues(query viewQuery) (*queueList, error) {
 	var queues []admin.ListedQueue
-	total, next, err := v.getPage("/queues"+query.With("limit", queuesPerPage, "fresh", !v.polled()), &queues)
+	total, next, err := v.getPage("/queues"+query.With("limit", queuesPerPage, "fresh", v.needsFresh()), &queues)
 	if err != nil {
 		return nil, err
 	}

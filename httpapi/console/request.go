@@ -22,6 +22,7 @@ type request struct {
 	w           http.ResponseWriter
 	httpRequest *http.Request
 	session     *admin.Session // nil until the request is authenticated
+	refreshed   bool           // see needsFresh
 }
 
 var errReadOnly = refusef(http.StatusForbidden, "the console is read-only (--console read)")
@@ -79,6 +80,14 @@ func evenIfStale(path string) string { return withParameter(path, "stale=true") 
 
 // polled reports whether the request is a poll from the page's script, which wants live values in JSON, not HTML.
 func (v *request) polled() bool { return v.httpRequest.Header.Get("Accept") == "application/json" }
+
+// needsFresh returns the value for a route's fresh parameter. A page load may follow a change, so its first such call
+// has the node examine its state again. Later calls and polls share that result.
+func (v *request) needsFresh() bool {
+	needed := !v.polled() && !v.refreshed
+	v.refreshed = true
+	return needed
+}
 
 // path returns the escaped request path without the /console prefix.
 func (v *request) path() string { return strings.TrimPrefix(v.httpRequest.URL.EscapedPath(), prefix) }

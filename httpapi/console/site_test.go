@@ -34,7 +34,7 @@ var rootKey = sigv4.Credentials{ID: "AKIAROOT", Secret: "secret of root"}
 
 // site is a real node with its API and admin ports, plus a client that acts as a browser without JavaScript.
 type site struct {
-	t          *testing.T
+	t          testing.TB
 	node       *cluster.Node
 	api, admin string // base URLs of the two ports
 	browser    *http.Client
@@ -49,7 +49,7 @@ func asksEverybody(c *admin.Config, _ *console.Config) { c.Access.TrustLoopback 
 
 func readsOnly(_ *admin.Config, c *console.Config) { c.Mode = console.ReadOnly }
 
-func newSite(t *testing.T, options ...option) *site {
+func newSite(t testing.TB, options ...option) *site {
 	t.Helper()
 	jar, _ := cookiejar.New(nil)
 	s := &site{t: t, browser: &http.Client{Jar: jar}}
@@ -212,7 +212,7 @@ func (s *site) do(method, address, body string, headers ...string) *page {
 
 // page is the final response after all redirects.
 type page struct {
-	t      *testing.T
+	t      testing.TB
 	URL    *url.URL
 	Status int
 	Header http.Header

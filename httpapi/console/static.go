@@ -27,6 +27,8 @@ var assets = sync.OnceValue(func() map[string]asset {
 	return map[string]asset{
 		"console.css": newAsset("console.css", "text/css; charset=utf-8", sheets...),
 		"console.js":  newAsset("console.js", "text/javascript; charset=utf-8", "static/console.js"),
+		"flow.js":     newAsset("flow.js", "text/javascript; charset=utf-8", "static/flow.js"),
+		"dagre.js":    newAsset("dagre.js", "text/javascript; charset=utf-8", "static/third_party/dagre/dagre.min.js"),
 		"icon.svg":    newAsset("icon.svg", "image/svg+xml", "static/icon.svg"),
 	}
 })

@@ -28,6 +28,7 @@ type topicView struct {
 	Subscriptions   admin.TopicSubscriptions
 	Deliveries      admin.JobPage
 	Alarms          alarmCard
+	Flow            *flowView
 	Trouble, Advice []findingRow
 	Unexamined      error
 	History         *charts
@@ -67,13 +68,16 @@ func topicPage(v *request) error {
 	if t.Alarms, err = v.alarmsOn("topic", t.Account, t.Name, t.cells); err != nil {
 		return err
 	}
+	if t.Flow, err = v.neighborhood(trouble.Subject{Type: trouble.TopicSubject, Account: t.Account, Name: t.Name}); err != nil {
+		return err
+	}
 	if !v.polled() {
 		if err := v.readTopicBackground(t); err != nil {
 			return err
 		}
 	}
 	return v.render(view{
-		Template: "topic.html", Title: t.Name, Section: "topics", Crumbs: []crumb{{"Topics", "/topics"}}, Data: t,
+		Template: "topic.html", Title: t.Name, Section: "topics", Crumbs: []crumb{{"Topics", "/topics"}}, Data: t, Flow: t.Flow,
 		Every: 2 * time.Second, Live: func() live { return live{t.cells, rows} },
 	})
 }

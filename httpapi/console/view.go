@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 	"time"
@@ -19,9 +20,11 @@ type view struct {
 	Status   int    // HTTP status; 0 means 200
 
 	Title    string
-	Section  string  // active navigation item: overview, queues, topics, buses, schedules, alarms or cluster
+	Section  string  // active navigation item; see layout.html
 	Crumbs   []crumb // breadcrumb links to the parent pages
 	SearchIn string  // ACCOUNT/NAME of the queue that a search for a message ID tries first
+
+	Flow *flowView // the map on the page, if any; polls include its figures
 
 	Every time.Duration // interval at which the browser polls Live; 0 disables polling
 	Live  func() live
@@ -84,7 +87,12 @@ type layout struct {
 func (v *request) render(page view) error {
 	status := cmp.Or(page.Status, http.StatusOK)
 	if v.polled() && page.Live != nil {
-		return v.sendJSON(status, poll{page.Live(), v.session.NowMS, v.notReady()})
+		values := page.Live()
+		if page.Flow != nil {
+			maps.Copy(page.Flow.cells, values.Cells)
+			values.Cells = page.Flow.cells
+		}
+		return v.sendJSON(status, poll{values, v.session.NowMS, v.notReady()})
 	}
 	around := v.layout(page)
 	set := templatesAt(v.depth())

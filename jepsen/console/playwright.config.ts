@@ -7,7 +7,7 @@ export default defineConfig({
   forbidOnly: Boolean(process.env.CI),
   workers: process.env.HOLDFAST_LONG ? 1 : 2, // the long forms measure
   reporter: "list",
-  testMatch: process.env.HOLDFAST_SCREENSHOT ? "screenshot.ts" : "*.spec.ts",
+  testMatch: process.env.HOLDFAST_SCREENSHOT ? "screenshot*.ts" : "*.spec.ts",
   timeout: 5 * patience,
   expect: { timeout: patience, toPass: { timeout: patience } },
   use: {

@@ -18,6 +18,9 @@ case ${1-} in
 install) ;;
 lint)
 	tsc
+	for file in dist/dagre.min.js LICENSE; do # the console embeds a copy of the version in package.json
+		cmp "node_modules/@dagrejs/dagre/$file" "../../httpapi/console/static/third_party/dagre/${file#dist/}"
+	done
 	biome check --error-on-warnings . ../../httpapi/console/static
 	;;
 fmt) biome check --write . ../../httpapi/console/static ;;

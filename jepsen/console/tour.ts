@@ -50,6 +50,8 @@ export function tour(shop: Shop): Stop[] {
     { name: "overview", path: "/" },
     { name: "keys", path: "/", act: (page) => page.keyboard.press("?") },
     { name: "advice", path: "/findings?only=advice" },
+    { name: "map", path: "/map", quotes: true },
+    { name: "map-around", path: `/map?type=alarm&account=${account}&name=${text}`, quotes: true },
     { name: "cluster", path: "/cluster" },
     { name: "done", path: `/done?noun=alarm&verb=created&type=alarm&account=${account}&name=${text}` },
     { name: "alarms", path: "/alarms", quotes: true },

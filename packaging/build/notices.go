@@ -14,8 +14,11 @@ import (
 )
 
 const noticesPreface = `Holdfast contains the software below, unchanged. The source of each module is published
-under its name: "go mod download NAME@VERSION" fetches it.
+under its name: "go mod download NAME@VERSION" fetches it. Scripts are published on npm.
 `
+
+// dagreLicense covers the only embedded code that is not in a Go module.
+const dagreLicense = "httpapi/console/static/third_party/dagre/LICENSE"
 
 var noticeFile = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|patents)(-\w+)?(\.md|\.txt)?$`)
 
@@ -45,7 +48,12 @@ func (r *release) notices(ctx context.Context, system, architecture string) ([]b
 		}
 		packages = append(packages, p)
 	}
-	return collectNotices(packages)
+	text, err := collectNotices(packages)
+	if err != nil {
+		return nil, err
+	}
+	license, err := os.ReadFile(filepath.Join(packages[len(packages)-1].Root, dagreLicense)) // the last package is the main one
+	return fmt.Appendf(text, "\n======== @dagrejs/dagre: LICENSE\n\n%s", license), err
 }
 
 func collectNotices(packages []goPackage) ([]byte, error) {

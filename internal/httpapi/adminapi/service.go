@@ -1,5 +1,5 @@
 // Package adminapi is the interface between the admin port (httpapi/admin) and the services that add
-// routes, metrics and findings to it. A service is a function in admin.Config.Services.
+// routes, metrics, findings and parts of the flow map to it. A service is a function in admin.Config.Services.
 //
 // Before a handler runs, the port has authenticated the caller, applied the route's Rule and limits,
 // and required a JSON content type of a POST. It audits every change, sensitive read and denial.
@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/policy"
 	"holdfast.internal/trouble"
 )
@@ -31,6 +32,9 @@ type Part struct {
 	// Facts adds the service's input for deriving findings, or appends finished findings to facts.Problems. It must be
 	// safe for concurrent use.
 	Facts func(facts *trouble.Facts)
+	// Flow adds the service's boxes and arrows to the flow map, for all accounts. facts are those of all services, and
+	// must not be modified.
+	Flow func(b *flow.Builder, facts *trouble.Facts)
 	// Start is called once the port has the parts of all services. Port.Findings must not be called earlier.
 	Start func()
 }

@@ -43,6 +43,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 		FindARN:   s.findAlarm,
 		Collect:   s.collect,
 		Facts:     s.addProblems,
+		Flow:      s.addFlow,
 		Start:     func() { node.SetMetricReader(findingsSchema.Name, (&findingsReader{service: s}).read) },
 	}
 }

@@ -41,6 +41,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 		FindARN:   s.findARN,
 		Collect:   s.collect,
 		Facts:     s.addFacts,
+		Flow:      s.addFlow,
 	}
 }
 

@@ -44,6 +44,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 		FindARN: s.findMapping,
 		Collect: s.collect,
 		Facts:   s.addProblems,
+		Flow:    s.addFlow,
 	}
 }
 

@@ -1,0 +1,157 @@
+package console
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"holdfast.internal/httpapi/console/bodies"
+	"holdfast.internal/internal/trouble/flow"
+	"holdfast.internal/trouble"
+)
+
+// The number of boxes on the map's own page, and on the page of a resource.
+const (
+	mapBoxes          = 40
+	neighborhoodBoxes = 12
+)
+
+// flowView is the data for the template "flow". The browser arranges its boxes (static/flow.js).
+type flowView struct {
+	Connected, Unconnected []flowBox
+	Omitted                int  // boxes that match the query but are not shown
+	Incomplete             bool // see flow.Map
+	Dashed, Dotted         bool // some arrows carry dead letters, or are off
+	Path                   string
+	Key                    string // changes when the picture does, but not with its figures
+	cells                  map[string]string
+}
+
+type flowBox struct {
+	flow.Box
+	ID, Label, Path, MorePath string
+	Current, Foreign          bool // the box is the subject of the page; it belongs to another account than the user
+	Figures                   []liveCell
+	Arrows                    []flowArrow
+}
+
+type flowArrow struct {
+	flow.Arrow
+	ToID, ToLabel string
+}
+
+// mapPath returns the path of the map of a resource's surroundings.
+func mapPath(s trouble.Subject) string { return "/map" + subjectQuery(s).With() }
+
+func subjectQuery(s trouble.Subject) viewQuery {
+	return viewQuery{"type": string(s.Type), "account": s.Account, "name": s.Name}
+}
+
+func mapPage(v *request) error {
+	page := struct {
+		Query      viewQuery
+		Flow       *flowView
+		Trouble    []findingRow
+		Unexamined error
+	}{Query: v.viewQuery("account", "match", "only", "type")}
+	page.Query["name"] = v.httpRequest.FormValue("name") // the name of an alarm can end in a space
+	var err error
+	if page.Flow, err = v.loadFlow(page.Query, mapBoxes); err != nil {
+		return err
+	}
+	if !v.polled() {
+		shown := slices.Concat(page.Flow.Connected, page.Flow.Unconnected)
+		page.Trouble, _, page.Unexamined = v.targetFindings(viewQuery{"only": "trouble"}, func(s trouble.Subject) bool {
+			return slices.ContainsFunc(shown, func(b flowBox) bool { return b.Subject == s })
+		})
+	}
+	return v.render(view{
+		Template: "map.html", Title: "Map", Section: "map", Data: page, Flow: page.Flow,
+		Every: 5 * time.Second, Live: func() live { return live{Rows: []string{page.Flow.Key}} },
+	})
+}
+
+// neighborhood returns the map for a resource's page, or nil if the user may not see it.
+func (v *request) neighborhood(s trouble.Subject) (*flowView, error) {
+	if v.may(http.MethodGet, "/flow"+subjectQuery(s).With()) != nil {
+		return nil, nil //nolint:nilnil // the page has no map then
+	}
+	return v.loadFlow(subjectQuery(s), neighborhoodBoxes)
+}
+
+func (v *request) loadFlow(query viewQuery, limit int) (*flowView, error) {
+	var m flow.Map
+	if err := v.get("/flow"+query.With("limit", limit, "fresh", v.needsFresh()), &m); err != nil {
+		return nil, err
+	}
+	around := trouble.Subject{Type: trouble.SubjectType(query["type"]), Account: query["account"], Name: query["name"]}
+	f := &flowView{Incomplete: m.Incomplete, Path: mapPath(around), cells: map[string]string{}}
+	if m.Total > limit {
+		f.Omitted = m.Total - len(slices.DeleteFunc(slices.Clone(m.Boxes), func(b flow.Box) bool { return b.Missing }))
+	}
+	boxes, connected := map[trouble.Subject]*flowBox{}, map[trouble.Subject]bool{}
+	for _, b := range m.Boxes {
+		box := f.newBox(b)
+		box.Current, box.Foreign = b.Subject == around, b.Account != v.session.Caller.Account
+		boxes[b.Subject] = box
+	}
+	for _, a := range m.Arrows {
+		from, to := boxes[a.From], boxes[a.To]
+		from.Arrows = append(from.Arrows, flowArrow{a, to.ID, string(to.Type) + " " + to.Label})
+		f.Dashed, f.Dotted = f.Dashed || a.DeadLetters, f.Dotted || a.Off
+		connected[a.From], connected[a.To] = true, true
+		if to.Missing && to.Type != flow.FunctionSubject { // it has no page, so it leads to where the reference can be corrected
+			to.Path = from.Path
+		}
+	}
+	picture := sha256.New()
+	for _, b := range m.Boxes {
+		box := boxes[b.Subject]
+		_, _ = fmt.Fprint(picture, box.ID, box.Label, box.Note, box.Missing, box.Findings, box.More, len(box.Figures), box.Arrows)
+		if connected[b.Subject] {
+			f.Connected = append(f.Connected, *box)
+		} else {
+			f.Unconnected = append(f.Unconnected, *box)
+		}
+	}
+	f.Key = fmt.Sprintf("%.6x", picture.Sum(nil))
+	return f, nil
+}
+
+func (f *flowView) newBox(b flow.Box) *flowBox {
+	box := &flowBox{
+		Box: b, ID: fmt.Sprintf("box-%.6x", sha256.Sum256([]byte(b.String()))), Label: bodies.Field(cmp.Or(b.Title, b.Name)),
+		Path: subjectPath(b.Subject), MorePath: mapPath(b.Subject),
+	}
+	if b.Owner.Type != "" && b.Owner.Type != trouble.AccountSubject {
+		box.Path = subjectPath(b.Owner)
+	}
+	var depths []string
+	for _, d := range b.Depths {
+		depths = append(depths, number(d.Messages)+" "+d.Name)
+	}
+	traffic := ""
+	if t := b.Traffic; t.PerSecond != nil {
+		traffic = rate(*t.PerSecond) + " " + t.Name + "/s"
+	} else if t.Name != "" {
+		traffic = number(t.Total) + " " + t.Name
+	}
+	for i, text := range []string{strings.Join(depths, " · "), traffic} {
+		if key := fmt.Sprint(box.ID, " ", i); text != "" {
+			box.Figures, f.cells[key] = append(box.Figures, liveCell{key, text}), text
+		}
+	}
+	return box
+}
+
+// Tone returns the CSS class of a box's border.
+func (b flowBox) Tone() trouble.Severity {
+	if b.Missing {
+		return trouble.Critical
+	}
+	return b.Severity
+}

@@ -1,0 +1,56 @@
+package console_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"holdfast.internal/sqs"
+)
+
+func TestMapHidesTheAddressesOfEndpoints(t *testing.T) {
+	s := newSite(t)
+	s.sns("CreateTopic", "Name", "news")
+	s.queue("inbox")
+	s.sns("Subscribe", "TopicArn", "arn:aws:sns:us-east-1:"+ownAccount+":news", "Protocol", "sqs", "Endpoint", "arn:aws:sqs:us-east-1:"+ownAccount+":inbox")
+	s.sns("Subscribe", "TopicArn", "arn:aws:sns:us-east-1:"+ownAccount+":news", "Protocol", "sms", "Endpoint", "+15555550100")
+	s.skip(time.Second)
+	s.get("/map").want(200, "Sends to queue inbox", "Sends to SMS 1 endpoint").lacks("5555550100")
+	s.get("/queues/"+ownAccount+"/inbox").want(200, "<h2>Flow</h2>", "1 more connected").lacks("SMS")
+	s.poll("/queues/"+ownAccount+"/inbox").want(200, "0 available · 0 in flight")
+}
+
+// BenchmarkMapOfManyQueues reports the map's time to first byte relative to the queue list's, in alternating turns.
+func BenchmarkMapOfManyQueues(b *testing.B) {
+	s := newSite(b)
+	for i := range 10_000 {
+		c := sqs.CreateQueue{Queue: sqs.QueueKey{Account: ownAccount, Name: fmt.Sprint("q", i)}}
+		if i%2 == 1 {
+			policy := fmt.Sprintf(`{"deadLetterTargetArn":"arn:aws:sqs:us-east-1:%s:q%d","maxReceiveCount":5}`, ownAccount, i-1)
+			s.sqs("CreateQueue", map[string]any{"QueueName": c.Queue.Name, "Attributes": map[string]string{"RedrivePolicy": policy}})
+		} else {
+			s.apply(c)
+		}
+	}
+	firstByte := func(path string) time.Duration {
+		began := time.Now()
+		request, _ := http.NewRequestWithContext(b.Context(), http.MethodGet, s.admin+"/console"+path, nil)
+		response, err := s.browser.Do(request)
+		took := time.Since(began)
+		s.must(err)
+		defer response.Body.Close()
+		if body, _ := io.ReadAll(response.Body); !strings.Contains(string(body), ">q1<") {
+			b.Fatalf("%s: got %s", path, body)
+		}
+		return took
+	}
+	var list, flow time.Duration
+	for b.Loop() {
+		list += firstByte("/queues")
+		flow += firstByte("/map")
+	}
+	b.ReportMetric(float64(flow)/float64(list), "map/list")
+}

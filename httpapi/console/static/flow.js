@@ -1,0 +1,144 @@
+// @ts-check
+// Arranges the boxes of a <flow-map> from left to right with dagre, and draws the arrows that each box lists.
+// It is a custom element, so that a map that arrives with an update of the page is arranged too.
+"use strict";
+
+(() => {
+  /** @typedef {{x: number, y: number}} Point */
+  /** @typedef {{from: HTMLElement, to: HTMLElement, item: HTMLElement, label: string}} Arrow */
+
+  const { graphlib, layout } = /** @type {typeof import("@dagrejs/dagre")} */ (Reflect.get(window, "dagre"));
+  const HEAD = 7; // length of an arrowhead, in pixels
+  const LETTER = 7; // width that a label needs for each letter
+
+  /** @param {string} name @param {Record<string, string | number>} attributes */
+  function svgElement(name, attributes) {
+    const element = document.createElementNS("http://www.w3.org/2000/svg", name);
+    for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, String(value));
+    return element;
+  }
+
+  /** @param {HTMLElement[]} boxes @returns {Arrow[]} */
+  function arrowsOf(boxes) {
+    return boxes.flatMap((from) =>
+      Array.from(from.querySelectorAll("li")).flatMap((item) => {
+        const to = boxes.find((box) => box.id === item.dataset.to);
+        return to ? [{ from, to, item, label: item.querySelector("strong")?.textContent ?? "" }] : [];
+      }),
+    );
+  }
+
+  /** @param {HTMLElement} item */
+  const carriesDeadLetters = (item) => item.classList.contains("dead-letters");
+
+  /** A line through the points that is horizontal at each of them. @param {Point[]} points */
+  function curve(points) {
+    const segments = points.map(({ x, y }, i) => {
+      const before = points[i - 1];
+      return before ? `C${(before.x + x) / 2},${before.y} ${(before.x + x) / 2},${y} ${x},${y}` : `M${x},${y}`;
+    });
+    return segments.join("");
+  }
+
+  /** @param {Arrow} arrow @param {Point[]} route @param {Partial<Point>} labelAt */
+  function draw({ from, to, item, label }, route, labelAt) {
+    const direction = to.offsetLeft > from.offsetLeft ? 1 : -1;
+    /** @type {(box: HTMLElement, side: number, offset: number) => Point} */
+    const edgeOf = (box, side, offset) => ({
+      x: box.offsetLeft + (side > 0 ? box.offsetWidth : 0),
+      y: box.offsetTop + box.offsetHeight / 2 + offset,
+    });
+    // Dead letters leave beside the messages, so that two arrows between the same boxes stay apart.
+    const offset = carriesDeadLetters(item) ? (to.offsetTop < from.offsetTop ? -10 : 10) : 0;
+    const start = edgeOf(from, from === to ? 1 : direction, offset);
+    const tip = edgeOf(to, -direction, from === to ? -10 : 0);
+    const base = { x: tip.x - direction * HEAD, y: tip.y };
+    const between = route.length > 3 || label || from === to ? route.slice(1, -1) : [];
+    const group = svgElement("g", { class: item.className, "data-ends": `${from.id} ${to.id}` });
+    group.append(
+      svgElement("path", { d: curve([start, ...between, base]) }),
+      svgElement("polygon", { points: `${tip.x},${tip.y} ${base.x},${base.y - 4} ${base.x},${base.y + 4}` }),
+    );
+    if (label) group.appendChild(svgElement("text", { x: labelAt.x ?? 0, y: (labelAt.y ?? 0) + 4 })).textContent = label;
+    return group;
+  }
+
+  class FlowMap extends HTMLElement {
+    /** @type {HTMLElement[]} */
+    #boxes = [];
+    /** @type {Arrow[]} */
+    #arrows = [];
+
+    connectedCallback() {
+      if (this.#boxes.length > 0) return;
+      this.#boxes = Array.from(this.querySelectorAll(".box"));
+      this.#arrows = arrowsOf(this.#boxes);
+      this.#arrange();
+      this.addEventListener("keydown", this.#move);
+      for (const name of ["pointerover", "focusin"]) this.addEventListener(name, ({ target }) => this.#highlight(this.#boxOf(target)));
+      for (const name of ["pointerleave", "focusout"]) this.addEventListener(name, () => this.#highlight(undefined));
+    }
+
+    #arrange() {
+      this.classList.add("arranged");
+      const graph = new graphlib.Graph({ multigraph: true }).setGraph({
+        rankdir: "LR",
+        nodesep: 14,
+        edgesep: 10,
+        ranksep: 40,
+        marginx: 4,
+        marginy: 4,
+      });
+      for (const box of this.#boxes) graph.setNode(box.id, { width: box.offsetWidth, height: box.offsetHeight });
+      this.#arrows.forEach(({ from, to, item, label }, i) => {
+        const space = label ? { width: label.length * LETTER, height: 16, labelpos: "c" } : {};
+        graph.setEdge(from.id, to.id, { ...space, weight: carriesDeadLetters(item) ? 1 : 4 }, String(i));
+      });
+      layout(graph);
+      for (const box of this.#boxes) {
+        const { x, y, width, height } = graph.node(box.id);
+        Object.assign(box.style, { left: `${Math.round(x - width / 2)}px`, top: `${Math.round(y - height / 2)}px` });
+      }
+      const { width, height } = graph.graph();
+      const picture = svgElement("svg", { width, height, "aria-hidden": "true" });
+      this.prepend(picture);
+      const groups = this.#arrows.map((arrow, i) => {
+        const edge = graph.edge(arrow.from.id, arrow.to.id, String(i));
+        return draw(arrow, edge.points, edge);
+      });
+      picture.append(...groups);
+    }
+
+    /** @param {EventTarget | null} target */
+    #boxOf(target) {
+      return this.#boxes.find((box) => target instanceof Node && box.contains(target));
+    }
+
+    /** @param {HTMLElement | undefined} box */
+    #highlight(box) {
+      for (const group of this.querySelectorAll("g")) group.classList.toggle("lit", !!box && !!group.dataset.ends?.includes(box.id));
+    }
+
+    /** Left and right follow the arrows; up and down stay in the column. @param {KeyboardEvent} event */
+    #move = (event) => {
+      const box = this.#boxOf(event.target);
+      if (!box || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
+      const column = this.#boxes.filter((other) => other.offsetLeft === box.offsetLeft);
+      /** @type {Record<string, HTMLElement[]>} */
+      const candidates = {
+        ArrowRight: this.#arrows.filter(({ from }) => from === box).map(({ to }) => to),
+        ArrowLeft: this.#arrows.filter(({ to }) => to === box).map(({ from }) => from),
+        ArrowUp: column.filter((other) => other.offsetTop < box.offsetTop),
+        ArrowDown: column.filter((other) => other.offsetTop > box.offsetTop),
+      };
+      /** @param {HTMLElement} other */
+      const distance = (other) => Math.abs(other.offsetTop - box.offsetTop);
+      const [nearest] = (candidates[event.key] ?? []).filter((other) => other !== box).sort((a, b) => distance(a) - distance(b));
+      if (!nearest) return;
+      event.preventDefault();
+      nearest.querySelector("a")?.focus();
+    };
+  }
+
+  customElements.define("flow-map", FlowMap);
+})();

@@ -1,0 +1,64 @@
+package services_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
+	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
+
+	"holdfast.internal/internal/testutil/admintest"
+	flowmap "holdfast.internal/internal/trouble/flow"
+	"holdfast.internal/raftfsm"
+)
+
+// expectArrows checks the arrows of the flow map that a caller gets.
+func expectArrows(n *admintest.Node, query string, want ...string) {
+	n.T.Helper()
+	var m flowmap.Map
+	time.Sleep(time.Second)
+	n.Decode("GET /flow?fresh=true"+query, &m)
+	var got []string
+	for _, a := range m.Arrows {
+		text := string(a.From.Type) + " " + a.From.Name + " > " + string(a.To.Type) + " " + a.To.Name + " " + a.Problem
+		if a.DeadLetters {
+			text += "(dead letters)"
+		}
+		got = append(got, strings.TrimSpace(text))
+	}
+	if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+		n.T.Errorf("got the arrows\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+func TestFlowMapShowsEveryServiceToThoseWhoMaySeeIt(t *testing.T) {
+	runDenyNode(t, "access enforced", raftfsm.StateVersion, func(n *denyNode) {
+		n.Must(nil, n.rule(eventbridge.PutRuleInput{EventPattern: new(`{"source":["shop"]}`)}, guardedTopic, absentQueue))
+		n.Must(nil, n.schedule(guardedQueue, spareQueue))
+		n.Must(nil, n.createMapping(guardedFunction))
+		n.putAlarm(`"Threshold":1,"AlarmActions":["` + guardedTopic + `"]`)
+		n.Must(n.SNS.Subscribe(n.T.Context(), &awssns.SubscribeInput{TopicArn: new(guardedTopic), Protocol: new("lambda"), Endpoint: new(guardedFunction + ":own")}))
+		ofRule := []string{"bus default > rule default/source", "rule default/source > topic guarded", "rule default/source > queue absent missing(dead letters)"}
+		ofSchedule := []string{"schedule default/source > queue guarded", "schedule default/source > queue spare (dead letters)"}
+		ofQueue := []string{"queue guarded > function guarded"}
+		ofTopic := []string{"alarm a > topic guarded", "topic guarded > queue sink", "topic guarded > function guarded"}
+		expectArrows(n.Node, "", slices.Concat(ofRule, ofSchedule, ofQueue, ofTopic)...)
+		expectArrows(n.Node, "&type=queue&account="+account+"&name=guarded", ofSchedule[0], ofQueue[0])
+
+		const read = `{"Effect":"Allow","Action":"holdfast:Read","Resource":"*"}`
+		denied := n.User("denied", read, `{"Effect":"Deny","Action":"holdfast:Read","Resource":"`+guardedTopic+`"}`)
+		expectArrows(denied, "", slices.Concat(ofRule[:1], ofRule[2:], ofSchedule, ofQueue)...)
+		denied.Expect("GET /flow?type=topic&account="+account+"&name=guarded", "^403 ")
+
+		narrow := n.User("narrow", `{"Effect":"Allow","Action":"holdfast:Read","Resource":"`+guardedQueue+`"}`)
+		narrow.Expect("GET /flow", "^403 ")
+		expectArrows(narrow, "&type=queue&account="+account+"&name=guarded")
+
+		n.Expect(`POST /accounts {"id":"222222222222"}`, "^200 ")
+		stranger := n.UserOf("222222222222", "stranger", read)
+		stranger.Expect("GET /flow", `^200 .*"boxes":\[\],"arrows":\[\],"total":0`)
+		stranger.Expect("GET /flow?type=function&account="+account+"&name=guarded", "^403 ")
+	})
+}

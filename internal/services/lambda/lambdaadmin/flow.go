@@ -1,0 +1,56 @@
+package lambdaadmin
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/internal/services/lambda/lambdaworker"
+	"holdfast.internal/internal/trouble/flow"
+	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
+)
+
+// failingWindow is how long after a failure the flow map shows a mapping as failing.
+const failingWindow = time.Minute
+
+// addFlow adds the configured functions, and the mappings as arrows.
+func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
+	mappings, invoked := s.mappings(), map[trouble.Subject]uint64{}
+	stats, _ := s.statsOf(context.Background(), mappings) // the finding mapping-not-examined reports a failure
+	for _, m := range mappings {
+		function, active := b.Function(m.Function), m.Enabled && m.Status != lambda.Deleting
+		arrow := flow.Arrow{From: queueSubject(m), To: function, Off: !active}
+		if active {
+			arrow.Problem = mappingProblem(&m, stats[m.UUID], facts.Now)
+		}
+		b.AddArrow(arrow)
+		invoked[function] += stats[m.UUID].Invoked
+	}
+	for entry := range strings.SplitSeq(maskedFunctions(s.node.Settings()), ",") {
+		if name, _, ok := strings.Cut(strings.TrimSpace(entry), "="); ok {
+			box := flow.Box{Subject: b.Function(name)}
+			box.Owner = adminapi.Account(box.Account)
+			if total, mapped := invoked[box.Subject]; mapped && stats != nil {
+				box.Traffic = flow.Traffic{Name: "queue messages", Total: total}
+			}
+			b.AddBox(box)
+		}
+	}
+}
+
+func mappingProblem(m *lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) string {
+	switch {
+	case m.Paused:
+		return flow.Paused
+	case stats.Stall == lambdaworker.StallNoURL, stats.Stall == lambdaworker.StallNoQueue:
+		return flow.Missing
+	case stats.Stall != "":
+		return string(stats.Stall)
+	case stats.LastFailure != "" && now.Sub(stats.LastFailureAt) < failingWindow:
+		return flow.Failing
+	}
+	return ""
+}

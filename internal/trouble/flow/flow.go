@@ -1,0 +1,71 @@
+// Package flow describes how messages travel between resources, as boxes and arrows.
+//
+// Each service adds its own to a Builder (adminapi.Part.Flow). The resulting Graph is the same for all callers, and
+// Select returns the part of it that one caller may see and that fits on a page. This package knows no service.
+package flow
+
+import "holdfast.internal/trouble"
+
+// Map is the response of GET /flow.
+type Map struct {
+	Boxes  []Box   `json:"boxes"`  // each comes after those that send to it, except in a cycle
+	Arrows []Arrow `json:"arrows"` // between Boxes
+	// Total is the number of boxes that match the query. It is 0 for the surroundings of one resource.
+	Total int `json:"total"`
+	// Incomplete means that an account has more subscriptions, rules or schedules than were examined.
+	Incomplete bool `json:"incomplete"`
+}
+
+// Box is a resource that sends or receives messages.
+type Box struct {
+	trouble.Subject
+	// Owner is set for a box that is not a resource itself. Permissions on Owner then apply to the box.
+	Owner trouble.Subject `json:"owner,omitzero"`
+	Title string          `json:"title,omitempty"` // shown instead of the name
+	Note  string          `json:"note,omitempty"`  // such as "paused", or a schedule expression
+
+	Depths  []Depth `json:"depths,omitempty"`
+	Traffic Traffic `json:"traffic,omitzero"`
+
+	// Services leave the remaining fields empty.
+	Missing  bool             `json:"missing,omitempty"`  // an arrow refers to the resource, but it does not exist
+	Withheld bool             `json:"withheld,omitempty"` // the caller may list the resource, but not read it
+	Severity trouble.Severity `json:"severity,omitempty"` // of the worst finding, ignoring advice
+	Findings []string         `json:"findings,omitempty"` // their kinds, worst first
+	More     int              `json:"more,omitempty"`     // neighbors that the map omits for lack of space
+}
+
+// Depth is a number of messages that wait in a resource.
+type Depth struct {
+	Name     string `json:"name"` // follows the number: "available", "in flight"
+	Messages int    `json:"messages"`
+}
+
+// Traffic is what passes through a resource. A service sets either Total or PerSecond.
+type Traffic struct {
+	Name  string `json:"name"` // follows the number: "sent", "invocations"
+	Total uint64 `json:"total,omitempty"`
+	// PerSecond is derived from the Total of earlier graphs. It is nil if there was no recent one.
+	PerSecond *float64 `json:"per_second,omitempty"`
+}
+
+// Arrow is a path that messages take. The definition of From declares it, unless Inbound is set.
+type Arrow struct {
+	From        trouble.Subject `json:"from"`
+	To          trouble.Subject `json:"to"`
+	Inbound     bool            `json:"-"`
+	DeadLetters bool            `json:"dead_letters,omitempty"` // only failed messages take it
+	Off         bool            `json:"off,omitempty"`          // it is disabled, so no messages take it
+	Problem     string          `json:"problem,omitempty"`      // why messages do not arrive, in a word or two
+}
+
+// The problems of arrows that several services have.
+const (
+	Missing = "missing"
+	Denied  = "denied"
+	Failing = "failing"
+	Paused  = "paused"
+)
+
+// FunctionSubject is the type of the boxes of Lambda functions.
+const FunctionSubject trouble.SubjectType = "function"
