@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/pure/typo"
 	"holdfast.internal/internal/pure/unicode15"
 )
 
@@ -33,7 +34,7 @@ var lambdaActions = []string{
 func isMistypedLambdaAction(action string) bool {
 	name, isLambda := strings.CutPrefix(unicode15.ToLower(action), "lambda:")
 	return isLambda && !strings.ContainsAny(name, "*?") &&
-		slices.ContainsFunc(lambdaActions, func(served string) bool { return isTypoOf(name, unicode15.ToLower(served)) })
+		slices.ContainsFunc(lambdaActions, func(served string) bool { return typo.Of(name, unicode15.ToLower(served)) })
 }
 
 // batchCalls are API calls that are not policy actions. Each is authorized as its non-batch action.

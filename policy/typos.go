@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/pure/typo"
 	"holdfast.internal/internal/pure/unicode15"
 )
 
@@ -17,25 +18,11 @@ func (*Document) misspelledServices(s *Statement) (found []string) {
 		if actionsOf[service] != nil || slices.Contains(similarServices, service) || strings.ContainsAny(service, "*? ") {
 			continue
 		}
-		if isTypoOf(service, "sqs") || isTypoOf(service, "sns") || isTypoOf(service, "lambda") || isTypoOf(service, "holdfast") {
+		if typo.Of(service, "sqs") || typo.Of(service, "sns") || typo.Of(service, "lambda") || typo.Of(service, "holdfast") {
 			found = append(found, "the service of the action "+quote(action)+" is misspelled")
 		}
 	}
 	return found
-}
-
-// isTypoOf reports whether a and b differ by one inserted, deleted or replaced byte, or by two adjacent bytes swapped.
-func isTypoOf(a, b string) bool {
-	if a == b {
-		return false
-	}
-	for a != "" && b != "" && a[0] == b[0] {
-		a, b = a[1:], b[1:]
-	}
-	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
-	}
-	return len(a) <= 1 && len(b) <= 1 || len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
 }
 
 // identifierKeys are the condition keys whose values never contain * or ?.

@@ -198,6 +198,14 @@ func TestInvalidQueueAndTopicCommands(t *testing.T) {
 		{cmdutil.ExitNo, "topic subscribe gone --queue q", "topic gone: "},
 		{cmdutil.ExitUsage, "topic subscribe t --queue q RedrivePolicy={} --dead-letter-queue q", "cannot be combined"},
 		{cmdutil.ExitUsage, "topic set t --dead-letter-queue q", "subscription ARN"},
+		{cmdutil.ExitUsage, "topic set t DisplayName=T RawMessageDelivery=true", "RawMessageDelivery is a subscription attribute and requires a subscription ARN"},
+		{cmdutil.ExitUsage, "topic set t FilterPolicy={}", "holdfast topic subscriptions TOPIC"},
+		{cmdutil.ExitNo, "topic set gone DeliveryPolicy={}", "set DeliveryPolicy of gone: "},
+		{cmdutil.ExitUsage, "topic create u RawMessageDelivery=true", "holdfast topic subscribe"},
+		{cmdutil.ExitNo, "settings set purge-wiat 3s", `unknown setting "purge-wiat"; did you mean "purge-wait"?`},
+		{cmdutil.ExitNo, "settings get Public_URL", `did you mean "public-url"?`},
+		{cmdutil.ExitNo, "settings get timeout", `did you mean "lambda-timeout" or "sns-http-timeout"?`},
+		{cmdutil.ExitNo, "settings set colour red", "holdfast settings get lists all settings"},
 		{cmdutil.ExitNo, "topic publish gone m", "topic gone: "},
 	} {
 		p.contains(p.cli(tt.code, tt.line), tt.want)

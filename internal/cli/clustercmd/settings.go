@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 
@@ -15,7 +16,10 @@ import (
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/cli/servecmd"
+	"holdfast.internal/internal/pure/typo"
 )
+
+const maxSuggestions = 3
 
 // SettingsCommand is the command holdfast settings.
 type SettingsCommand struct {
@@ -40,7 +44,7 @@ func (c *settingsGet) Run(out *cmdutil.Console) error {
 	if c.Name != "" {
 		value, ok := settings[c.Name]
 		if !ok {
-			return fmt.Errorf("unknown setting %q: holdfast settings get lists all settings", c.Name)
+			return unknownSetting(c.Name, settings)
 		}
 		noteOverrides(out, settings, c.Name)
 		if c.JSON {
@@ -104,7 +108,7 @@ func (c *settingsSet) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	var settings map[string]string
 	target := adminclient.URL(c.Admin) + "/settings/" + url.PathEscape(c.Name)
 	if err := adminclient.Call(out.Ctx, http.MethodPut, target, strings.NewReader(value), adminclient.SettingTimeout, &settings); err != nil {
-		return err
+		return c.explain(out, err)
 	}
 	for _, warning := range cmdutil.FunctionLimitWarnings(c.Name, settings) {
 		_, _ = fmt.Fprintln(out.Stderr, "warning:", warning)
@@ -115,6 +119,39 @@ func (c *settingsSet) Run(out *cmdutil.Console, parsed *kong.Context) error {
 	}
 	_, err = fmt.Fprintf(out.Stdout, "%s is %s\n", c.Name, settings[c.Name])
 	return err
+}
+
+// explain replaces the node's error for an unknown setting with one that suggests a name.
+func (c *settingsSet) explain(out *cmdutil.Console, err error) error {
+	if !adminclient.HasStatus(err, http.StatusBadRequest) || !strings.HasSuffix(err.Error(), "no such setting") {
+		return err
+	}
+	settings, readErr := adminclient.ReadSettings(out, c.Admin, adminclient.StaleFlag{})
+	if _, listed := settings[c.Name]; readErr != nil || listed {
+		return err
+	}
+	return unknownSetting(c.Name, settings)
+}
+
+// unknownSetting suggests the settings whose names are at most one typo away or, failing that, contain the given name.
+func unknownSetting(name string, settings map[string]string) error {
+	plain := strings.NewReplacer("-", "", "_", "").Replace
+	typed := plain(strings.ToLower(name))
+	var similar, containing []string
+	for _, known := range slices.Sorted(maps.Keys(settings)) {
+		if text := plain(known); text == typed || typo.Of(text, typed) {
+			similar = append(similar, strconv.Quote(known))
+		} else if strings.Contains(text, typed) {
+			containing = append(containing, strconv.Quote(known))
+		}
+	}
+	if similar == nil && len(containing) <= maxSuggestions {
+		similar = containing
+	}
+	if similar == nil {
+		return fmt.Errorf("unknown setting %q: holdfast settings get lists all settings", name)
+	}
+	return fmt.Errorf("unknown setting %q; did you mean %s?", name, strings.Join(similar, " or "))
 }
 
 // proposedValue parses the value like the serve flag of the same name, and returns it in canonical form. That form goes

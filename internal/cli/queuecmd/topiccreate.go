@@ -46,6 +46,17 @@ func topicError(name string, err error) error {
 	return fmt.Errorf("topic %s: %w", name, awsclient.Cause(err))
 }
 
+// subscriptionAttribute returns the name of the first attribute that only subscriptions have, or "".
+func subscriptionAttribute(attributes attributeArgs) string {
+	for _, a := range attributes {
+		name := sns.AttributeName(a.name)
+		if name != sns.DeliveryPolicy && sns.ValidateSubscriptionAttributes([]sns.Attribute{{Name: name}}) == nil {
+			return a.name
+		}
+	}
+	return ""
+}
+
 type topicCreate struct {
 	topicFlags
 	Name       string        `arg:"" help:"Name of the topic. A name that ends in .fifo creates a FIFO topic."`
@@ -53,6 +64,9 @@ type topicCreate struct {
 }
 
 func (c *topicCreate) Run(out *cmdutil.Console) error {
+	if name := subscriptionAttribute(c.Attributes); name != "" {
+		return cmdutil.UsageError("%s is a subscription attribute: pass it to holdfast topic subscribe", name)
+	}
 	clients, err := adminclient.AWSClients(out, c.Admin, c.Account)
 	if err != nil {
 		return err
@@ -80,11 +94,13 @@ func (*topicSet) Help() string {
 
 func (c *topicSet) Run(out *cmdutil.Console) error {
 	isSubscription := admin.IsSubscriptionARN(c.Target)
-	switch {
+	switch name := subscriptionAttribute(c.Attributes); {
 	case len(c.Attributes) == 0 && c.DeadLetterQueue == "":
 		return cmdutil.UsageError("nothing to change: specify NAME=VALUE or --dead-letter-queue")
 	case c.DeadLetterQueue != "" && !isSubscription:
 		return cmdutil.UsageError("--dead-letter-queue requires a subscription ARN: holdfast topic subscriptions TOPIC lists the ARNs")
+	case name != "" && !isSubscription:
+		return cmdutil.UsageError("%s is a subscription attribute and requires a subscription ARN: holdfast topic subscriptions TOPIC lists the ARNs", name)
 	}
 	clients, err := c.clients(out, c.Target)
 	if err != nil {
