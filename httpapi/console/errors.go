@@ -38,6 +38,23 @@ func noSuchPage(v *request) error {
 type failure struct {
 	admin.RouteError
 	QueuePath string // link back to the queue's page; may be empty
+
+	Submitted  bool   // the request was meant to change something
+	AtOverview bool   // the overview itself failed
+	List, Name string // for a queue or topic that was not found: its section, and ACCOUNT/NAME
+}
+
+func (v *request) failure(shown admin.RouteError) failure {
+	f := failure{
+		RouteError: shown, QueuePath: v.queueToReturnTo(shown.Status),
+		Submitted: v.httpRequest.Method == http.MethodPost, AtOverview: v.path() == "/",
+	}
+	if name := v.httpRequest.PathValue("name"); shown.Status == http.StatusNotFound && name != "" {
+		if section, _, _ := strings.Cut(strings.TrimPrefix(v.path(), "/"), "/"); section == "queues" || section == "topics" {
+			f.List, f.Name = section, v.httpRequest.PathValue("account")+"/"+name
+		}
+	}
+	return f
 }
 
 // queueToReturnTo returns the path of the queue that the request concerns, for the error page to link to. It returns ""
@@ -65,8 +82,7 @@ func (v *request) fail(err error) {
 	if v.polled() {
 		err = v.sendJSON(shown.Status, shown)
 	} else {
-		data := failure{shown, v.queueToReturnTo(shown.Status)}
-		err = v.render(view{Template: "error.html", Title: http.StatusText(shown.Status), Status: shown.Status, Data: data})
+		err = v.render(view{Template: "error.html", Title: http.StatusText(shown.Status), Status: shown.Status, Data: v.failure(shown)})
 	}
 	if err != nil {
 		http.Error(v.w, shown.Text, shown.Status)

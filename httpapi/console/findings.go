@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"net/http"
+	"time"
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
@@ -21,10 +22,11 @@ func findingsPage(v *request) error {
 		return err
 	}
 	data := struct {
-		Title    string
-		Findings []findingRow
-		More     int
-	}{title, v.findingRows(found.Findings), found.More}
+		Title               string
+		Findings            []findingRow
+		More                int
+		Advice, SeesCluster bool
+	}{title, v.findingRows(found.Findings), found.More, only == "advice", v.seesCluster()}
 	return v.render(view{Template: "findings.html", Title: title, Section: "overview", Crumbs: []crumb{{"Overview", "/"}}, Data: data})
 }
 
@@ -59,12 +61,25 @@ func (v *request) findingRows(findings []trouble.Finding) []findingRow {
 	rows := make([]findingRow, len(findings))
 	for i, f := range findings {
 		f.Text = bodies.Field(f.Text)
-		rows[i] = findingRow{Finding: f, Age: age(v.session.NowMS - f.SinceMS)}
+		rows[i] = findingRow{Finding: f, Age: findingAge(f, v.session.NowMS)}
 		if fix := v.fixFor(f); fix.Path != "" && fix.Denied == nil {
 			rows[i].Fix = &fix
 		}
 	}
 	return rows
+}
+
+// findingAge formats how long a problem has existed. A lower bound of a few seconds, as after every restart, would make
+// an old problem look new.
+func findingAge(f trouble.Finding, nowMS int64) string {
+	switch ms := nowMS - f.SinceMS; {
+	case !f.OrEarlier:
+		return age(ms)
+	case ms < time.Minute.Milliseconds():
+		return "just noticed"
+	default:
+		return "≥ " + age(ms)
+	}
 }
 
 // fixFor returns the form that fixes a finding, or the zero action.

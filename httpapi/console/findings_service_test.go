@@ -21,5 +21,5 @@ func TestFindingOfAnAddedServiceIsShown(t *testing.T) {
 	s := newSite(t, func(c *admin.Config, _ *console.Config) {
 		c.Services = []adminapi.Service{admin.SQS, admin.SNS, admin.IAM, lamps}
 	})
-	s.get("/").want(200, "Problems with 1 account", "It is dark.", `queues?account=`+ownAccount+`"`)
+	s.get("/").want(200, "Problems with 1 lamp", "It is dark.", `queues?account=`+ownAccount+`"`)
 }

@@ -20,10 +20,15 @@ func number(n any) string {
 	return text
 }
 
-// plural formats a count with its noun: "1 message", "2 messages".
+// plural formats a count with its noun: "1 message", "2 messages", "2 buses", "2 policies".
 func plural(n any, noun string) string {
-	if integer(n) == 1 {
+	switch stem, endsInY := strings.CutSuffix(noun, "y"); {
+	case integer(n) == 1:
 		return "1 " + noun
+	case endsInY && strings.TrimRight(stem, "aeou") == stem:
+		noun = stem + "ie"
+	case strings.HasSuffix(noun, "s"), strings.HasSuffix(noun, "x"), strings.HasSuffix(noun, "ch"):
+		noun += "e"
 	}
 	return number(n) + " " + noun + "s"
 }

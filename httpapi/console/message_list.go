@@ -10,7 +10,7 @@ import (
 
 const (
 	messagesPerPage = 20
-	previewLength   = bodies.PreviewLength + 1 // one extra character reveals whether a body was truncated
+	previewLength   = bodies.SummaryInput
 )
 
 // messageList holds the messages shown on a queue's page: one page of all messages, or one step of a search.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
@@ -21,12 +22,12 @@ type overview struct {
 	Cluster    *admin.Cluster // nil for an IAM user, who sees only their own account
 	Outage     *outage
 	Ready      bool
-	Unexamined string // why queues and topics could not be examined
+	Unexamined string // why resources could not be examined
 
 	Findings []findingRow
 	Unlisted int
-	Severity trouble.Severity            // highest severity of any finding; empty if there are none
-	troubled map[trouble.SubjectType]int // number of subjects with listed findings, by type
+	Severity trouble.Severity  // highest severity of any finding; empty if there are none
+	subjects []trouble.Subject // distinct subjects of the listed findings, most severe first
 	Advice   int
 
 	Busiest    []admin.Queue
@@ -41,8 +42,8 @@ type overview struct {
 	cells map[string]string
 }
 
-// overviewPage shows the same findings as the end of `holdfast status`: those about all nodes, and those about queues
-// and topics as this node sees them.
+// overviewPage shows the same findings as the end of `holdfast status`: those about all nodes, and those about
+// resources as this node sees them.
 func overviewPage(v *request) error {
 	o := &overview{
 		Ready:      len(v.session.NotReady) == 0,
@@ -111,17 +112,12 @@ func (o *overview) readTotals(v *request) (err error) {
 }
 
 func (o *overview) list(findings []findingRow) {
-	o.troubled = map[trouble.SubjectType]int{}
 	seen := map[trouble.Subject]int{}
 	for _, f := range findings {
-		subject := f.Subject
-		if subject.Account != "" && subject.Type != trouble.QueueSubject && subject.Type != trouble.TopicSubject { // the heading counts other resource types by account
-			subject.Type, subject.Name = trouble.AccountSubject, subject.Account
+		if seen[f.Subject]++; seen[f.Subject] == 1 {
+			o.subjects = append(o.subjects, f.Subject)
 		}
-		if seen[subject]++; seen[subject] == 1 {
-			o.troubled[subject.Type]++
-		}
-		f.Key = fmt.Sprintf("%s %s %d", f.Subject, f.Kind, seen[subject])
+		f.Key = fmt.Sprintf("%s %s %d", f.Subject, f.Kind, seen[f.Subject])
 		o.Findings = append(o.Findings, f)
 	}
 	if len(findings) > 0 {
@@ -129,8 +125,36 @@ func (o *overview) list(findings []findingRow) {
 	}
 }
 
-// Troubled counts the nodes, queues or topics that have findings.
-func (o *overview) Troubled(of trouble.SubjectType) int { return o.troubled[of] }
+// Troubled counts the subjects of one type that have findings.
+func (o *overview) Troubled(of trouble.SubjectType) (n int) {
+	for _, s := range o.subjects {
+		if s.Type == of {
+			n++
+		}
+	}
+	return n
+}
+
+// Affected says what has findings, most severe first: "2 rules, 1 queue and the cluster". A type's name serves as its
+// noun, so that the types of any service are covered.
+func (o *overview) Affected() string {
+	var parts []string
+	for _, s := range o.subjects {
+		part := plural(o.Troubled(s.Type), subjectNoun(s.Type))
+		if s.Type == trouble.ClusterSubject {
+			part = "the cluster"
+		}
+		if !slices.Contains(parts, part) {
+			parts = append(parts, part)
+		}
+	}
+	if last := len(parts) - 1; last > 0 {
+		return strings.Join(parts[:last], ", ") + " and " + parts[last]
+	}
+	return strings.Join(parts, "")
+}
+
+func subjectNoun(of trouble.SubjectType) string { return strings.ReplaceAll(string(of), "-", " ") }
 
 // VerdictKey returns a key that changes when the summary sentence or the prompt to create a first queue would change,
 // even if the findings stay the same.
@@ -152,7 +176,7 @@ func (o *overview) live() live {
 	for _, q := range o.Busiest {
 		l.add(q.Account+"/"+q.Name, map[string]string{
 			"sent": rate(q.SentPerSecond), "received": rate(q.ReceivedPerSecond),
-			"visible": number(q.Visible), "in-flight": number(q.InFlight), "oldest": oldestAge(&q),
+			"visible": number(q.Visible), "in-flight": number(q.InFlight), "delayed": number(q.Delayed), "oldest": oldestAge(&q),
 		})
 	}
 	if o.Outage != nil {
@@ -162,7 +186,9 @@ func (o *overview) live() live {
 		ready := slices.DeleteFunc(slices.Clone(c.Members), func(m admin.ClusterMember) bool { return !m.Ready })
 		l.Cells["members"] = fmt.Sprintf("%d / %d", len(ready), len(c.Members))
 		t := c.Self.Totals
-		for key, n := range map[string]int{"queues": t.Queues, "visible": t.Visible, "in-flight": t.InFlight, "topics": t.Topics, "jobs": t.JobsWaiting} {
+		for key, n := range map[string]int{
+			"queues": t.Queues, "visible": t.Visible, "in-flight": t.InFlight, "delayed": t.Delayed, "topics": t.Topics, "jobs": t.JobsWaiting,
+		} {
 			l.Cells[key] = number(n)
 		}
 	} else {

@@ -65,7 +65,7 @@ func TestOverviewOfDeadLetters(t *testing.T) {
 	s.get("/").want(200, "Running redrive tasks").lacks("Nodes ready", "./cluster")
 	s.get("/cluster").want(403)
 	s.signInAs("222222222222", "*")
-	s.get("/").want(200, "No problems found", "in your account").lacks("orders")
+	s.get("/").want(200, "No problems found", "that you may view").lacks("orders")
 	s.signInAs(ownAccount, "sqs:*")
 	s.get("/").want(403, "holdfast:Read").lacks("orders")
 }

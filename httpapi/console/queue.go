@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
@@ -34,6 +35,12 @@ type queueView struct {
 // IsDeadLetterQueue reports whether a queue or a subscription sends its dead letters here.
 func (d *queueView) IsDeadLetterQueue() bool {
 	return len(d.Queue.Sources) > 0 || len(d.Topics.DeadLetterSubscriptions) > 0
+}
+
+// HoldsDeadLetters reports whether the queue has dead letters now. This covers those of rules and schedules, which
+// the queue's details do not name.
+func (d *queueView) HoldsDeadLetters() bool {
+	return slices.ContainsFunc(d.Trouble, func(f findingRow) bool { return f.Kind == "dead-letters" })
 }
 
 func queuePage(v *request) error {

@@ -15,7 +15,7 @@ func (d *queueView) cells(nowMS int64) map[string]string {
 	q := &d.Queue
 	cells := map[string]string{
 		"visible": number(q.Visible), "in-flight": number(q.InFlight), "delayed": number(q.Delayed),
-		"oldest": oldestAge(&q.Queue), "drain": timeToDrain(&q.Queue), "growth": rate(q.GrowthPerSecond),
+		"oldest": oldestAge(&q.Queue), "growth": rate(q.GrowthPerSecond),
 		"poison": number(q.Poison), "poison-age": figureIf(q.Poison > 0, age(q.PoisonOldestMS)), "locked": number(q.LockedGroups),
 		"parked": number(q.ParkedGroups), "parked-messages": plural(q.ParkedMessages, "message"),
 
@@ -32,6 +32,7 @@ func (d *queueView) cells(nowMS int64) map[string]string {
 		"p99":    figureIf(q.ProcessingSamples > 0, shortSpan(q.ProcessingP99MS)),
 		"lapsed": number(q.LapsedLeases), "outdated-deletes": number(q.OutdatedDeletes), "outdated-changes": number(q.OutdatedChanges),
 	}
+	cells["drain"], cells["drain-note"] = timeToDrain(&q.Queue)
 	for _, g := range q.Locked {
 		cells["lock "+g.Name], cells["receives "+g.Name], cells["waiting "+g.Name] = age(g.LockedMS), number(g.Receives), number(g.Waiting)
 	}
@@ -64,14 +65,35 @@ func backlog(q *admin.Queue) int { return q.Visible + q.InFlight + q.Delayed }
 
 func oldestAge(q *admin.Queue) string { return figureIf(backlog(q) > 0, age(q.MaxAgeMS())) }
 
-func timeToDrain(q *admin.Queue) string {
+// timeToDrain returns the estimate and what it is based on, or why there is none. Past rates say nothing about messages
+// that no consumer can receive yet.
+func timeToDrain(q *admin.Queue) (figure, note string) {
+	const stuck = "not draining"
 	switch {
-	case backlog(q) == 0 || q.ActivitySinceMS == 0:
-		return noFigure
-	case q.DrainMS == nil:
-		return "never"
+	case backlog(q) == 0:
+		return noFigure, "the queue is empty"
+	case q.ActivitySinceMS == 0:
+		return noFigure, "no rates yet"
+	case q.DrainMS != nil:
+		return age(*q.DrainMS), "at current rates"
+	case q.Paused:
+		return stuck, "the queue is paused"
+	case q.ParkedMessages == backlog(q):
+		return stuck, "all messages are parked"
+	case q.InFlight == backlog(q):
+		return noFigure, "all messages are in flight"
+	case q.Visible == 0 && q.ParkedMessages > 0:
+		return stuck, "some messages are parked"
+	case q.Delayed == backlog(q):
+		return noFigure, "all messages are delayed"
+	case q.Visible == 0:
+		return noFigure, "all messages are in flight or delayed"
+	case q.GrowthPerSecond > 0:
+		return stuck, "growing by " + rate(q.GrowthPerSecond) + " per second"
+	case q.DeletedPerSecond == 0:
+		return stuck, "no recent deletes"
 	}
-	return age(*q.DrainMS)
+	return "steady", "deletes keep up with arrivals"
 }
 
 func shortSpan(ms int64) string {

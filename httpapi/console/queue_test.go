@@ -96,7 +96,7 @@ func TestQueuePageTellsOfPoisonAndLocks(t *testing.T) {
 	q.fail(3)
 	q.send("unrelated", "MessageGroupId", "bob")
 	s.skip(time.Hour)
-	p := s.get(q.page).want(200, `"poison">1<`, `"locked">1<`, `"drain">never<`, `"oldest">1 h`, `"kind">poison<`, "no-dead-letter-queue", "<dd>4 d<")
+	p := s.get(q.page).want(200, `"poison">1<`, `"locked">1<`, `"drain">not draining<`, `"oldest">1 h`, `"kind">poison<`, "no-dead-letter-queue", "<dd>4 d<")
 	p.lacks("<ann>", ">jobs<")
 	s.click(p, "&lt;ann&gt;&amp;").want(200, ">stuck<", ">behind<", "3 of 3 searched").lacks("unrelated")
 	s.poll(q.page).want(200, `"poison":"1"`, `"tries 1":"3"`, `"rows":["1","2","3"]`).lacks("stuck")

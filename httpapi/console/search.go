@@ -6,6 +6,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/cloudwatch/cloudwatchadmin"
 	"holdfast.internal/trouble"
 )
 
@@ -16,6 +17,7 @@ type searchResult struct {
 	Queues      *queueList
 	Topics      []admin.Topic
 	TopicTotal  int
+	Others      nameSearch
 }
 
 func searchPage(v *request) error {
@@ -33,11 +35,14 @@ func searchPage(v *request) error {
 	if err := v.searchNames(&result); err != nil { // even for a message ID, since a name may contain a UUID
 		return err
 	}
-	switch queues, topics := result.Queues.Rows, result.Topics; {
-	case len(queues) == 1 && len(topics) == 0:
+	switch queues, topics, others := result.Queues.Rows, result.Topics, result.Others.Found; {
+	case len(queues)+len(topics)+len(others) != 1:
+	case len(queues) == 1:
 		return v.redirect(pathOf("queues", queues[0].Account, queues[0].Name))
-	case len(queues) == 0 && len(topics) == 1:
+	case len(topics) == 1:
 		return v.redirect(pathOf("topics", topics[0].Account, topics[0].Name))
+	default:
+		return v.redirect(subjectPath(others[0]))
 	}
 	return v.render(view{Template: "search.html", Title: "Search", Data: result})
 }
@@ -46,13 +51,13 @@ func searchPage(v *request) error {
 func pageOfAddress(text string) (path string, ok bool) {
 	if arn, ok := arns.Parse(text); ok {
 		if name, ok := strings.CutPrefix(arn.Resource, "alarm:"); ok && arn.Service == "cloudwatch" {
-			return alarmPath(arn.Account, name), true
+			return subjectPath(trouble.Subject{Type: cloudwatchadmin.AlarmSubject, Account: arn.Account, Name: name}), true
 		}
 		switch kind, name, _ := strings.Cut(arn.Resource, "/"); arn.Service + " " + kind {
 		case "events event-bus":
-			return rulePath(arn.Account, name), true
+			return subjectPath(trouble.Subject{Type: trouble.BusSubject, Account: arn.Account, Name: name}), true
 		case "scheduler schedule-group":
-			return schedulePath(arn.Account, name), true
+			return subjectPath(trouble.Subject{Type: trouble.ScheduleGroupSubject, Account: arn.Account, Name: name}), true
 		case "events rule", "scheduler schedule":
 			return subjectPath(trouble.SubjectOfSource(text)), true
 		}
@@ -80,5 +85,9 @@ func (v *request) searchNames(result *searchResult) (err error) {
 		return err
 	}
 	result.TopicTotal, _, err = v.getPage("/topics"+viewQuery{"match": result.Text}.With("limit", topicRows), &result.Topics)
-	return err
+	if err != nil {
+		return err
+	}
+	result.Others.text = result.Text
+	return result.Others.run(v)
 }

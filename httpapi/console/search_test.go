@@ -1,8 +1,14 @@
 package console_test
 
 import (
+	"fmt"
+	"net/http"
 	"net/url"
 	"testing"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/httpapi/console"
+	"holdfast.internal/internal/httpapi/adminapi"
 )
 
 func TestSearch(t *testing.T) {
@@ -30,7 +36,28 @@ func TestSearch(t *testing.T) {
 		t.Errorf("the ARN of an alarm leads to %s", alarm)
 	}
 	s.get("/search?q=order").want(200, "1 queue", "1 topic")
-	s.get("/search?q=%3Cb%3E").want(200, "No queue or topic").lacks("<b>")
+	s.get("/search?q=%3Cb%3E").want(200, "No name contains").lacks("<b>")
 	s.get("/search?in="+ownAccount+"/orders&q="+id).want(200, "an apple")
 	s.click(s.get("/search?q="+id).lacks("orders"), "Search the log").want(200, "visible in orders")
+}
+
+func TestSearchOfALongListIsBoundedAndFallsBackToThePrefix(t *testing.T) {
+	endless := func(port adminapi.Port) adminapi.Part {
+		list := func(w http.ResponseWriter, r *http.Request) {
+			next := r.FormValue("after") + "x"
+			name := fmt.Sprint("page-", len(next))
+			if r.FormValue("prefix") == "night" {
+				name = "nightly"
+			}
+			port.Respond(w, fieldsOf("next", next, "items", []any{fieldsOf("account", ownAccount, "group", "nights", "name", name)}))
+		}
+		return adminapi.Part{Routes: []adminapi.Route{adminapi.NewRoute("GET /schedules", "ListSchedules", adminapi.Rule{}, list)}}
+	}
+	s := newSite(t, func(c *admin.Config, _ *console.Config) {
+		c.Services = []adminapi.Service{admin.SQS, admin.SNS, admin.IAM, endless}
+	})
+	s.get("/search?q=PAGE").want(200, ">nights/page-10<", "enter its ARN").lacks("page-11")
+	s.get("/search?q=night").want(200, ">nights/nightly<", ">schedule group<").lacks("page-1")
+	s.signInAs(ownAccount, "holdfast:Read")
+	s.get("/search?q=page").want(200, "No name contains this text.")
 }

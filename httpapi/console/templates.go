@@ -57,7 +57,9 @@ func templateFuncs(depth int) template.FuncMap {
 		"rulePath":        rulePath,
 		"schedulePath":    schedulePath,
 		"statementsOf":    statementsOf,
+		"subjectNoun":     subjectNoun,
 		"subjectPath":     subjectPath,
+		"summarize":       summarize,
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
-	"holdfast.internal/httpapi/console/bodies"
 	"holdfast.internal/sqs"
 )
 
@@ -105,7 +104,7 @@ func (c tickedChange) look(v *request, list string, t tick) (tickedRow, error) {
 		return tickedRow{tick: t, Obstacle: "gone"}, nil
 	}
 	m := &found.Messages[0]
-	row := tickedRow{tick: t, Message: m, Preview: bodies.Preview(m.Body)}
+	row := tickedRow{tick: t, Message: m, Preview: summarize(*m).String()}
 	switch {
 	case m.State != "visible" && messageState(*m) != "parked":
 		row.Obstacle = m.State

@@ -7,11 +7,14 @@ import (
 )
 
 // timeline is the template data for timeline.html.
-type timeline struct{ admin.Trace }
+type timeline struct {
+	admin.Trace
+	Partial bool // the trace omits the resources that the user may not list
+}
 
 // timelinePage shows a message's trace. Tracing reads the whole log, so this page is never polled or redirected to.
 func timelinePage(v *request) error {
-	var data timeline
+	data := timeline{Partial: !v.seesCluster()}
 	if err := v.get(pathOf("messages", v.httpRequest.PathValue("id"), "trace"), &data.Trace); err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ func statusFindings(ctx context.Context, nodes []NodeStatus) string {
 	found := nodeFindings(nodes, asked)
 	queues, err := queueFindings(ctx, asked)
 	if err != nil {
-		return fmt.Sprintf("\n%squeues and topics were not checked: %v\n", findingsText(found.Findings), err)
+		return fmt.Sprintf("\n%squeues and other resources were not checked: %v\n", findingsText(found.Findings), err)
 	}
 	found.Findings = append(found.Findings, queues.Findings...)
 	trouble.Sort(found.Findings)

@@ -60,6 +60,8 @@ func drainText(q *admin.Queue) string {
 	switch {
 	case q.DrainMS != nil:
 		return ageText(*q.DrainMS)
+	case q.Visible == 0 && q.InFlight+q.Delayed > 0 && q.ParkedMessages == 0 && !q.Paused:
+		return "unknown (all messages are in flight or delayed)"
 	case q.GrowthPerSecond > 0:
 		return fmt.Sprintf("never (the backlog grows by %g per second)", q.GrowthPerSecond)
 	}

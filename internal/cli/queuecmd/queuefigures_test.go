@@ -32,3 +32,9 @@ func TestQueueShowFigures(t *testing.T) {
 		}
 	}
 }
+
+func TestQueueWithOnlyMessagesInFlightHasNoDrainEstimate(t *testing.T) {
+	if got := drainText(&admin.Queue{InFlight: 3}); !strings.HasPrefix(got, "unknown") {
+		t.Errorf("got %q, want unknown", got)
+	}
+}
