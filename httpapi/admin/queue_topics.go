@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/services/eventbridge/targetadmin"
 	"holdfast.internal/sns"
 )
 
@@ -18,6 +19,9 @@ type QueueTopics struct {
 
 	// DeadLetterSubscriptions are the ARNs of the subscriptions to Topics that use the queue as their dead-letter queue.
 	DeadLetterSubscriptions []string `json:"dead_letter_subscriptions,omitempty"`
+	// DeadLetterTargets are the first 100 targets of rules and schedules that use the queue as their dead-letter queue.
+	// They are listed only with ?targets=true.
+	DeadLetterTargets []targetadmin.Redrivable `json:"dead_letter_targets,omitempty"`
 }
 
 // QueueTopic is a topic that sends messages to the queue.
@@ -61,6 +65,9 @@ func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
 				}
 			}
 		}
+	}
+	if r.FormValue("targets") == "true" {
+		response.DeadLetterTargets = s.deadLetterTargets(r, key)
 	}
 	s.respond(w, response)
 }

@@ -15,6 +15,8 @@ type Schedule struct {
 	State      string             `json:"state,omitempty"` // enabled, disabled, paused, completed or never-fires
 	Expression string             `json:"expression,omitempty"`
 	TimeZone   string             `json:"time_zone,omitempty"`
+	StartMS    int64              `json:"start_ms,omitempty"`
+	EndMS      int64              `json:"end_ms,omitempty"`
 	NextMS     int64              `json:"next_ms,omitempty"`
 	Last       *Outcome           `json:"last_outcome,omitempty"`
 	Target     targetadmin.Target `json:"target,omitzero"`

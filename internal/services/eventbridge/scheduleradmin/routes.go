@@ -69,6 +69,7 @@ func (s *service) describe(r *http.Request, sc *inspectedSchedule) Schedule {
 		return d
 	}
 	d.Expression, d.TimeZone, d.Target = sc.Expression, sc.Zone, sc.condition.Describe(s.port, r)
+	d.StartMS, d.EndMS = int64(sc.Start), int64(sc.End)
 	switch {
 	case !sc.Enabled:
 		d.State = "disabled"

@@ -144,3 +144,13 @@ func (c *Condition) Describe(port adminapi.Port, r *http.Request) Target {
 func MayRead(port adminapi.Port, r *http.Request, resource trouble.Subject) bool {
 	return port.Allows(r, adminapi.Readers(adminapi.Fixed(resource)))
 }
+
+// Redrivable is a target that may have dead letters in a queue.
+type Redrivable struct {
+	SourceARN    string `json:"source_arn"` // ARN of the rule or schedule
+	Subscription string `json:"subscription"`
+	ARN          string `json:"arn"`
+}
+
+// MaxRedrivable is the largest number of targets that are listed for one dead-letter queue.
+const MaxRedrivable = 100

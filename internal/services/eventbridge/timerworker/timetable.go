@@ -23,6 +23,19 @@ func Plan(d timer.Definition, now clustertime.Time) (clustertime.Time, error) {
 	return max(times.first(now), 1), nil
 }
 
+// Upcoming returns the first n occurrences of a timer that is due at due. If the timer is overdue, the first occurrence
+// precedes now, and those that firing it would skip are left out.
+func Upcoming(d timer.Definition, due, now clustertime.Time, n int) (occurrences []clustertime.Time, err error) {
+	times, err := newTimetable(d)
+	if err != nil {
+		return nil, err
+	}
+	for at := times.first(due); at != clustertime.Never && len(occurrences) < n; at, _ = times.advance(at, max(at, now)) {
+		occurrences = append(occurrences, at)
+	}
+	return occurrences, nil
+}
+
 // timetable computes the occurrences of a schedule expression between a start and an end date, inclusive.
 type timetable struct {
 	expression calendar.Schedule
