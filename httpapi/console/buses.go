@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/eventsadmin"
 	"holdfast.internal/sns"
 	"holdfast.internal/trouble"
@@ -16,7 +18,15 @@ import (
 const busesEvery = 5 * time.Second
 
 func busPages() []page {
-	return slices.Concat([]page{{"GET /buses", busesPage}, {"GET /bus", busPage}}, withForm("/bus/match", busMatchPage))
+	return slices.Concat(
+		[]page{{"GET /buses", busesPage}, {"GET /bus", busPage}, {"GET /rule", withRule(rulePage)}},
+		withForm("/buses/create", createBus), withForm("/bus/edit", editBus), withForm("/bus/delete", deleteBus),
+		withForm("/bus/match", busMatchPage), withForm("/bus/send", sendEvent),
+		withForm("/rules/create", createRule), withForm("/rule/edit", withRule(editRule)), withForm("/rule/delete", withRule(deleteRule)),
+		withForm("/rule/enable", switchRule("Enable")), withForm("/rule/disable", switchRule("Disable")),
+		withForm("/rule/targets/add", withRule(addTarget)), withForm("/rule/target/edit", withRule(editTarget)), withForm("/rule/target/remove", withRule(removeTarget)),
+		withForm("/rule/redrive", withRule(redriveRuleTarget)),
+	)
 }
 
 // busRef identifies an event bus. Its pages take the name in the query, not the path, because ".." is a valid bus name.
@@ -35,10 +45,28 @@ func (b busRef) route(below string, query viewQuery, parameters ...any) string {
 	return pathOf("rules", b.Account) + below + query.With(append(parameters, "bus", b.Name)...)
 }
 
-// rulePath returns the URL of a bus's page, filtered to one rule if name has the form BUS/RULE.
+func (b busRef) subject() trouble.Subject {
+	return trouble.Subject{Type: trouble.BusSubject, Account: b.Account, Name: b.Name}
+}
+
+func (b busRef) crumbs() []crumb { return []crumb{{"Event buses", "/buses"}, {b.Name, b.Page("")}} }
+
+// readBus returns a bus's counters.
+func (v *request) readBus(b busRef) (eventsadmin.Bus, error) {
+	var list eventsadmin.RuleList
+	if b.Account == "" || b.Name == "" {
+		return list.Bus, errNoPage
+	}
+	err := v.get(b.route("", nil, "limit", 1), &list)
+	return list.Bus, err
+}
+
+// rulePath returns the URL of a bus's page, or of a rule's if name has the form BUS/RULE.
 func rulePath(account, name string) string {
-	bus, rule, _ := strings.Cut(name, "/")
-	return busRef{account, bus}.Page("", "prefix", rule)
+	if strings.Contains(name, "/") {
+		return "/rule" + viewQuery{"account": account, "name": name}.With()
+	}
+	return busRef{account, name}.Page("")
 }
 
 // destinationLink links the ARN of a target to its page, if it has one.
@@ -91,9 +119,17 @@ func busesPage(v *request) error {
 		liveCells
 		Query      viewQuery
 		OwnAccount string
+		Create     action
+		Default    string // path of the account's default bus, if the list omits it because it is not in use
 	}{liveCells: newLiveCells(), Query: v.viewQuery("account", "after"), OwnAccount: v.session.Caller.Account}
 	if err := v.getOptional("/buses"+page.Query.With(), &page.BusList); err != nil {
 		return err
+	}
+	page.Create = busCreation.button(v)
+	unused := busRef{cmp.Or(page.Query["account"], page.OwnAccount), events.DefaultBus}
+	listed := slices.ContainsFunc(page.Items, func(b eventsadmin.Bus) bool { return unused == busRef{b.Account, b.Name} })
+	if !listed && page.Next == "" && page.Query["after"] == "" {
+		page.Default = unused.Page("")
 	}
 	for _, b := range page.Items {
 		if key := b.Account + "/" + b.Name; b.Withheld {
@@ -113,6 +149,9 @@ func busPage(v *request) error {
 		Query           viewQuery
 		Trouble, Advice []findingRow
 		Unexamined      error
+		Description     string
+		Actions         actionBar
+		CreateRule      action
 	}{liveCells: newLiveCells(), Ref: v.busRef(), Query: v.viewQuery("prefix", "after")}
 	if page.Ref.Account == "" || page.Ref.Name == "" {
 		return errNoPage
@@ -129,6 +168,12 @@ func busPage(v *request) error {
 		page.add("rule "+r.Name, map[string]string{"invocations": number(r.Invocations), "failed": number(r.FailedInvocations)})
 	}
 	if !v.polled() {
+		page.Description = v.optionalDefinition("events:DescribeEventBus", page.Ref.subject(), page.Ref.describe).text("Description")
+		page.Actions = actionBar{{Label: "Dry run", Path: page.Ref.Page("/match")}, v.sendEventButton(page.Ref), v.editBusButton(page.Ref)}
+		if page.Ref.Name != events.DefaultBus {
+			page.Actions = append(page.Actions, v.deleteBusButton(page.Ref))
+		}
+		page.CreateRule = v.createRuleButton(page.Ref)
 		page.Trouble, page.Advice, page.Unexamined = v.targetFindings(viewQuery{"account": page.Ref.Account, "prefix": page.Ref.Name}, func(s trouble.Subject) bool {
 			bus, _, _ := strings.Cut(s.Name, "/")
 			return bus == page.Ref.Name && (s.Type == trouble.BusSubject || s.Type == trouble.RuleSubject)
@@ -156,11 +201,9 @@ func busMatchPage(v *request) error {
 		After   string
 		Problem error
 		Matches *eventsadmin.Matches
-	}{Ref: v.busRef(), After: v.httpRequest.FormValue("after")}
-	if page.Ref.Account == "" || page.Ref.Name == "" {
-		return errNoPage
-	}
-	if err := v.get(page.Ref.route("", nil, "limit", 1), nil); err != nil {
+		Send    action
+	}{Ref: v.busRef(), After: v.httpRequest.FormValue("after"), Send: v.sendEventButton(v.busRef())}
+	if _, err := v.readBus(page.Ref); err != nil {
 		return err
 	}
 	if form := v.httpRequest.PostForm; v.httpRequest.Method == http.MethodPost {
@@ -175,6 +218,6 @@ func busMatchPage(v *request) error {
 	}
 	return v.render(view{
 		Template: "bus_match.html", Title: "Dry run · " + page.Ref.Name, Section: "buses", Data: page, Status: status,
-		Crumbs: []crumb{{"Event buses", "/buses"}, {page.Ref.Name, page.Ref.Page("")}},
+		Crumbs: page.Ref.crumbs(),
 	})
 }

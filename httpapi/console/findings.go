@@ -94,5 +94,5 @@ func (v *request) fixFor(f trouble.Finding) action {
 		denied := v.mayCall("sns:SetSubscriptionAttributes", account, name)
 		return action{Label: "Edit subscriptions", Path: subjectPath(f.Subject) + "#subscriptions", Denied: denied}
 	}
-	return action{}
+	return v.targetFixFor(f)
 }

@@ -43,9 +43,13 @@ func donePage(v *request) error {
 	page := struct {
 		Title string
 		Next  action
-	}{strings.ToUpper(noun[:1]) + noun[1:] + " " + verb, action{Label: "View " + kind.noun, Path: subjectPath(next), Primary: true}}
+		Step  *action // what remains to be done before the resource is useful
+	}{Title: strings.ToUpper(noun[:1]) + noun[1:] + " " + verb, Next: action{Label: "View " + kind.noun, Path: subjectPath(next), Primary: true}}
 	if next.Name == "" {
 		page.Next.Label, page.Next.Path = "View "+kind.plural, pathOf(kind.section)
+	}
+	if noun == "rule" && verb == "created" {
+		page.Step, page.Next.Primary = new(v.addTargetButton(ruleRef{nestedRefOf(next)})), false
 	}
 	return v.render(view{Template: "done.html", Title: page.Title, Section: kind.section, Data: page})
 }

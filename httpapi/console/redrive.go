@@ -20,6 +20,7 @@ type redriveForm struct {
 	Rate, MaxRate int
 	Elsewhere     string // CLI command for messages that cannot return to their source queue
 	Subscriptions []subscriptionRef
+	Targets       []redrivableTarget
 }
 
 func redrivePage(v *request) error {
@@ -32,6 +33,9 @@ func redrivePage(v *request) error {
 		return err
 	}
 	if form.Subscriptions, err = v.deadLetterSubscriptions(v.queueRef()); err != nil {
+		return err
+	}
+	if form.Targets, err = v.deadLetterTargets(v.queueRef()); err != nil {
 		return err
 	}
 	for _, origin := range form.Origins.Queues {

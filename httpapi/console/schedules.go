@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,17 +14,33 @@ import (
 
 const schedulesEvery = 5 * time.Second
 
-func schedulePages() []page { return []page{{"GET /schedules", schedulesPage}} }
+func schedulePages() []page {
+	return slices.Concat(
+		[]page{{"GET /schedules", schedulesPage}, {"GET /schedule", withSchedule(schedulePage)}, {"GET /schedule-groups", scheduleGroupsPage}},
+		withForm("/schedules/create", createSchedule), withForm("/schedule/edit", withSchedule(editSchedule)), withForm("/schedule/delete", withSchedule(deleteSchedule)),
+		withForm("/schedule/enable", switchSchedule("Enable")), withForm("/schedule/disable", switchSchedule("Disable")),
+		withForm("/schedule/redrive", withSchedule(redriveSchedule)),
+		withForm("/schedule-groups/create", createScheduleGroup), withForm("/schedule-group/delete", deleteScheduleGroup),
+	)
+}
 
-// schedulePath returns the URL of a group's schedule list, filtered to one schedule if name is GROUP/SCHEDULE.
+// schedulePath returns the URL of a group's schedule list, or of a schedule's page if name is GROUP/SCHEDULE.
 func schedulePath(account, name string) string {
-	group, schedule, _ := strings.Cut(name, "/")
-	return "/schedules" + viewQuery{"account": account, "group": group, "prefix": schedule}.With()
+	if strings.Contains(name, "/") {
+		return "/schedule" + viewQuery{"account": account, "name": name}.With()
+	}
+	return "/schedules" + viewQuery{"account": account, "group": name}.With()
+}
+
+// contentKey returns a row key that changes with the values, so that polling refreshes the row.
+func contentKey(values ...any) string {
+	encoded, _ := json.Marshal(values) // cannot fail: the values were decoded from JSON
+	return fmt.Sprintf("%.6x", sha256.Sum256(encoded))
 }
 
 type scheduleRow struct {
 	scheduleradmin.Schedule
-	Key string // hash of the schedule, so that polling refreshes the row when it changes
+	Key string
 }
 
 // schedulesPage lists the schedules. The list is empty if the Scheduler service or the group does not exist.
@@ -35,17 +52,18 @@ func schedulesPage(v *request) error {
 		OwnAccount      string
 		Trouble, Advice []findingRow
 		Unexamined      error
+		Actions         actionBar
 	}{Query: v.viewQuery("account", "group", "prefix", "after"), OwnAccount: v.session.Caller.Account}
 	if err := v.getOptional("/schedules"+page.Query.With(), &page.ScheduleList); err != nil {
 		return err
 	}
 	values := live{Rows: []string{}}
 	for _, s := range page.Items {
-		encoded, _ := json.Marshal(s) // cannot fail: s was decoded from JSON
-		row := scheduleRow{s, fmt.Sprintf("%.6x", sha256.Sum256(encoded))}
+		row := scheduleRow{s, contentKey(s)}
 		page.Rows, values.Rows = append(page.Rows, row), append(values.Rows, row.Key)
 	}
 	if !v.polled() {
+		page.Actions = actionBar{{Label: "Schedule groups", Path: "/schedule-groups" + v.viewQuery("account").With()}, v.createScheduleButton()}
 		page.Trouble, page.Advice, page.Unexamined = v.targetFindings(viewQuery{"account": page.Query["account"], "prefix": page.Query["group"]}, func(s trouble.Subject) bool {
 			group, _, _ := strings.Cut(s.Name, "/")
 			return (page.Query["group"] == "" || group == page.Query["group"]) && (s.Type == trouble.ScheduleGroupSubject || s.Type == trouble.ScheduleSubject)

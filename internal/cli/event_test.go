@@ -277,8 +277,8 @@ func TestTextOfUsersStaysTextInCommandsAndPages(t *testing.T) {
 	for path, want := range map[string]string{
 		"/buses": "default", "/bus" + bus: "&lt;b&gt;", "/bus/match" + bus: "Detail type", "/schedules": "cannot ship &lt;b&gt;",
 		"/schedules?group=" + url.QueryEscape("<b>"): "No schedules match", "/findings": "default/miss",
-		"/search?q=arn:aws:events:us-east-1:000000000000:rule/miss":                `value="miss"`,
-		"/search?q=arn:aws:scheduler:us-east-1:000000000000:schedule/default/call": `value="call"`,
+		"/search?q=arn:aws:events:us-east-1:000000000000:rule/miss":                "<h1>miss</h1>",
+		"/search?q=arn:aws:scheduler:us-east-1:000000000000:schedule/default/call": "<h1>call</h1>",
 	} {
 		page := get(t, http.DefaultClient, b.Admin+"/console"+path, http.StatusOK)
 		checkSaid(t, page, want)

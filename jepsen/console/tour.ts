@@ -22,6 +22,9 @@ export function tour(shop: Shop): Stop[] {
   const topic = `/topics/${account}/order-events`;
   const text = encodeURIComponent(shop.text);
   const deadLetter = queue(`orders-dead/messages/${shop.deadLetter}`);
+  const rule = `?account=${account}&name=default/${"W".repeat(64)}`; // and the schedule of that name
+  const below = (parent: string, query: string, ...pages: string[]) =>
+    pages.map((page) => ({ name: `${parent}-${page.replace("/", "-")}`, path: `/${parent}/${page}${query}` }));
 
   /** Types the text into the page's first field, and presses a button. */
   const submit =
@@ -100,7 +103,19 @@ export function tour(shop: Shop): Stop[] {
     { name: "buses", path: "/buses" },
     { name: "bus", path: `/bus?account=${account}&name=default`, quotes: true },
     { name: "bus-match", path: `/bus/match?account=${account}&name=default`, act: matchEvent, quotes: true },
+    { name: "bus-create", path: "/buses/create" },
+    ...below("bus", `?account=${account}&name=default`, "edit", "delete", "send"),
+    { name: "rule-create", path: `/rules/create?account=${account}&name=default` },
+    { name: "rule", path: `/rule${rule}`, quotes: true },
+    ...below("rule", `${rule}&id=audit`, "edit", "enable", "disable", "delete", "targets/add", "target/edit", "target/remove"),
+    { name: "rule-redrive", path: `/rule${rule}`, act: leaveBy("link", /^Redrive/) },
     { name: "schedules", path: "/schedules" },
+    { name: "schedule-create", path: "/schedules/create" },
+    { name: "schedule", path: `/schedule${rule}`, quotes: true },
+    ...below("schedule", rule, "edit", "enable", "disable", "delete", "redrive"),
+    { name: "schedule-groups", path: "/schedule-groups" },
+    { name: "schedule-group-create", path: "/schedule-groups/create" },
+    ...below("schedule-group", `?account=${account}&name=default`, "delete"),
   ];
 }
 

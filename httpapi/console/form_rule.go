@@ -1,0 +1,146 @@
+package console
+
+import (
+	"context"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"holdfast.internal/internal/services/eventbridge/events"
+)
+
+var initialStateField = field{
+	Name: "State", Label: "State", Kind: choiceField, Default: "ENABLED", Choices: []choice{{"ENABLED", "Enabled"}, {"DISABLED", "Disabled"}},
+}
+
+// ruleGroups returns the fields of a rule. Only rules on the default bus can have a schedule.
+func ruleGroups(bus string, details ...field) []fieldGroup {
+	trigger := fieldGroup{Legend: "Events", Fields: []field{{
+		Name: "EventPattern", Label: "Event pattern", Kind: documentField, Aliases: []string{"event pattern"},
+		Help: `JSON that selects the events, for example {"source": ["checkout"]}.`,
+	}}}
+	if bus == events.DefaultBus {
+		trigger.Legend = "Event pattern or schedule"
+		trigger.Fields = append(trigger.Fields, field{
+			Name: "ScheduleExpression", Label: "Schedule expression",
+			Help: "For example rate(5 minutes) or cron(0 9 ? * MON-FRI *), in UTC. A rate fires as soon as the rule gets its first target.",
+		})
+	}
+	return []fieldGroup{{Legend: "Details", Fields: details}, trigger}
+}
+
+func (r ruleRef) key() awsObject { return awsObject{"EventBusName": r.Parent, "Name": r.Name} }
+
+func (r ruleRef) describe(ctx context.Context, a *api) (rule awsObject, err error) {
+	err = a.EventBridge(ctx, "DescribeRule", r.key(), &rule)
+	return rule, err
+}
+
+func putRule(ctx context.Context, a *api, rule awsObject) error {
+	return a.EventBridge(ctx, "PutRule", rule, nil)
+}
+
+func (v *request) createRuleButton(b busRef) action {
+	path := "/rules/create" + viewQuery{"account": b.Account, "name": b.Name}.With()
+	return action{Label: "Create rule", Path: path, Primary: true, Denied: v.mayCall("events:PutRule", b.Account, "")}
+}
+
+func createRule(v *request) error {
+	b := v.busRef()
+	if _, err := v.readBus(b); v.blocksForm(err) {
+		return err
+	}
+	f := formBehind(v.createRuleButton(b), "Create rule on "+b.Name, b.Account, b.crumbs())
+	f.Intro = "A rule selects events. In the next step, you add the targets that receive them."
+	f.Groups = ruleGroups(b.Name, eventsNameField(64), eventsDescriptionField, initialStateField)
+	f.load(v, nil)
+	return f.serve(v, func(a *api) (string, error) {
+		ctx, r := v.httpRequest.Context(), ruleRef{nestedRef{b.Account, b.Name, f.value("Name")}}
+		rule := r.key()
+		rule["State"] = initialStateField.Default
+		if err := f.overlayOn(rule, f.Groups); err != nil {
+			return "", err
+		}
+		switch existing, err := r.describe(ctx, a); { // PutRule would replace an existing rule
+		case isMissingObject(err):
+			return donePath("rule", "created", r.subject()), putRule(ctx, a, rule)
+		case err != nil:
+			return "", err
+		case !maps.Equal(existing.fieldValues(f.Groups), rule.fieldValues(f.Groups)):
+			return "", f.blame("Name", refusef(http.StatusConflict, "a rule named %s already exists on this bus", r.Name))
+		}
+		return donePath("rule", "created", r.subject()), nil // a double click
+	})
+}
+
+func (v *request) editRuleButton(r ruleRef) action {
+	return r.button(v, "Edit", "/rule/edit", "events:PutRule")
+}
+
+func editRule(v *request, r ruleRef) error {
+	f := formBehind(v.editRuleButton(r), "Edit rule "+r.Name, r.Account, r.crumbs())
+	f.Groups = ruleGroups(r.Parent, eventsDescriptionField)
+	return f.serveEdit(v, objectEdit{
+		noun: "rule", next: r.subject(), read: r.describe, write: putRule,
+		values: func(_ *api, rule awsObject) map[string]string { return rule.fieldValues(f.Groups) },
+		change: func(_ *api, rule awsObject) error { return f.overlayOn(rule, f.Groups) },
+	})
+}
+
+func (v *request) switchRuleButton(r ruleRef, verb string) action {
+	button := r.button(v, verb, "/rule/"+strings.ToLower(verb), "events:"+verb+"Rule")
+	button.Direct = true
+	return button
+}
+
+// switchRule returns the form for the verb Enable or Disable.
+func switchRule(verb string) func(*request) error {
+	return withRule(func(v *request, r ruleRef) error {
+		if _, err := v.readRule(r); v.blocksForm(err) {
+			return err
+		}
+		f := formBehind(v.switchRuleButton(r, verb), verb+" rule "+r.Name, r.Account, r.crumbs())
+		f.Intro = "A disabled rule matches no new events and does not fire. Its pending deliveries continue."
+		return f.serve(v, func(a *api) (string, error) {
+			return donePath("rule", strings.ToLower(verb)+"d", r.subject()), a.EventBridge(v.httpRequest.Context(), verb+"Rule", r.key(), nil)
+		})
+	})
+}
+
+func (v *request) deleteRuleButton(r ruleRef) action {
+	button := r.button(v, "Delete…", "/rule/delete", "events:DeleteRule")
+	button.Danger = true
+	return button
+}
+
+func deleteRule(v *request, r ruleRef) error {
+	rule, err := v.readRule(r)
+	if v.blocksForm(err) {
+		return err
+	}
+	f := formBehind(v.deleteRuleButton(r), "Delete rule "+r.Name, r.Account, r.crumbs())
+	ids, pending := []string{}, 0
+	for _, t := range rule.Targets {
+		ids, pending = append(ids, t.ID), pending+t.Pending
+	}
+	f.Intro, f.Hidden = "The rule has no targets, so nothing else is deleted.", map[string]string{"targets": strings.Join(ids, " ")}
+	if len(ids) > 0 {
+		f.Intro = "This also removes " + plural(len(ids), "target") + ": " + strings.Join(ids, ", ") + ". " + targetLossText(pending)
+	}
+	return f.serve(v, func(a *api) (string, error) {
+		ctx, confirmed := v.httpRequest.Context(), strings.Fields(v.httpRequest.PostFormValue("targets"))
+		switch {
+		case f.Denied != nil: // the user may still be allowed to remove the targets
+			return "", refusef(http.StatusForbidden, "%v", f.Denied)
+		case slices.ContainsFunc(ids, func(id string) bool { return !slices.Contains(confirmed, id) }):
+			return "", refusef(http.StatusConflict, "the rule got another target after this page was loaded")
+		case len(confirmed) > 0:
+			if err := r.removeTargets(ctx, a, confirmed...); err != nil {
+				return "", err
+			}
+			f.Applied = []string{"the removal of the targets"}
+		}
+		return donePath("rule", "deleted", r.bus().subject()), unlessMissingObject(a.EventBridge(ctx, "DeleteRule", r.key(), nil))
+	})
+}

@@ -1,0 +1,148 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/services/eventbridge/eventsadmin"
+)
+
+var ruleTargetGroups = []fieldGroup{
+	{Legend: "Target", Fields: destinationFields},
+	targetFailureGroup,
+	{Legend: "Input (instead of the whole event)", Folded: true, Fields: []field{
+		{Name: "Input", Label: "Constant input", Kind: linesField, Help: "JSON to send. Set only one of the constant input, the input path and the input template."},
+		{Name: "InputPath", Label: "Input path", Help: "The part of the event to send, for example $.detail."},
+		{Name: "InputPathsMap", Label: "Template variables", Kind: documentField, Help: `The input transformer's paths, for example {"id": "$.detail.id"}.`},
+		{Name: "InputTemplate", Label: "Input template", Kind: linesField, Aliases: []string{"InputTransformer.InputTemplate"}, Help: `The text to send, for example {"order": <id>}.`},
+	}},
+	{Legend: "Access", Folded: true, Fields: []field{{
+		Name: "UseRole", Label: "Deliver with a role", Kind: checkboxField, Parameter: true, Default: "true",
+		Help: "Without a role (RoleArn), a queue's policy may have to allow the rule. An explicit Deny applies either way.",
+	}}},
+}
+
+// notInTargetID matches the characters of a function's name that a target's ID cannot have.
+var notInTargetID = regexp.MustCompile(`[^\w.-]`)
+
+// targets returns the rule's targets by ID.
+func (r ruleRef) targets(ctx context.Context, a *api) (awsObject, error) {
+	var listed struct{ Targets []map[string]any } // all targets fit in one page
+	err := a.EventBridge(ctx, "ListTargetsByRule", awsObject{"EventBusName": r.Parent, "Rule": r.Name}, &listed)
+	byID := awsObject{}
+	for _, t := range listed.Targets {
+		byID[awsObject(t).text("Id")] = t
+	}
+	return byID, err
+}
+
+func (r ruleRef) putTarget(ctx context.Context, a *api, t awsObject) error {
+	return a.EventBridge(ctx, "PutTargets", awsObject{"EventBusName": r.Parent, "Rule": r.Name, "Targets": []awsObject{t}}, nil)
+}
+
+func (r ruleRef) removeTargets(ctx context.Context, a *api, ids ...string) error {
+	return unlessMissingObject(a.EventBridge(ctx, "RemoveTargets", awsObject{"EventBusName": r.Parent, "Rule": r.Name, "Ids": ids}, nil))
+}
+
+func noSuchTarget(id string) error {
+	return refusef(http.StatusNotFound, "the rule has no target %.64q", id)
+}
+
+func (v *request) changeRuleTarget(a *api, f *resourceForm, t awsObject) error {
+	switch {
+	case f.value("UseRole") == "true" && f.changed("UseRole"):
+		t.set("RoleArn", cmp.Or(t.text("RoleArn"), a.Scope.Partition.IAM(a.Account, placeholderRole)))
+	case f.value("UseRole") != "true" && f.Original["UseRole"] == "true":
+		t.set("RoleArn", "")
+	}
+	return v.changeTarget(a, f, t, ruleTargetGroups)
+}
+
+func (v *request) addTargetButton(r ruleRef) action {
+	button := r.button(v, "Add target", "/rule/targets/add", "events:PutTargets")
+	button.Primary = true
+	return button
+}
+
+// addTarget does not read the rule for its page, because the node may not have applied the rule's creation yet.
+func addTarget(v *request, r ruleRef) error {
+	f := formBehind(v.addTargetButton(r), "Add target to "+r.Name, r.Account, r.crumbs())
+	f.Groups = slices.Clone(ruleTargetGroups)
+	f.Groups[0].Fields = append(slices.Clone(destinationFields), field{
+		Name: "Id", Label: "Target ID", Parameter: true, Help: "Optional. Unique within the rule. The default is the target's name.",
+	})
+	f.load(v, nil)
+	return f.serve(v, func(a *api) (string, error) {
+		ctx, t := v.httpRequest.Context(), awsObject{"RoleArn": a.Scope.Partition.IAM(a.Account, placeholderRole)}
+		if err := v.changeRuleTarget(a, f, t); err != nil {
+			return "", err
+		}
+		name := notInTargetID.ReplaceAllString(target.ParseDestination(t.text("Arn")).Name, "-")
+		id := cmp.Or(f.value("Id"), fmt.Sprintf("%.64s", name), "target")
+		t["Id"] = id
+		switch existing, err := r.targets(ctx, a); { // PutTargets would replace a target with the same ID
+		case err != nil:
+			return "", err
+		case existing[id] == nil:
+			return donePath("target", "created", r.subject()), r.putTarget(ctx, a, t)
+		case contentKey(existing[id]) != contentKey(t):
+			return "", f.blame("Id", refusef(http.StatusConflict, "the rule already has a target with the ID %s", id))
+		}
+		return donePath("target", "created", r.subject()), nil // a double click
+	})
+}
+
+func (v *request) editTargetButton(r ruleRef, id string) action {
+	button := r.button(v, "Edit", "/rule/target/edit", "events:PutTargets")
+	button.Path = withParameter(button.Path, "id="+url.QueryEscape(id))
+	return button
+}
+
+func editTarget(v *request, r ruleRef) error {
+	id := v.httpRequest.URL.Query().Get("id")
+	f := formBehind(v.editTargetButton(r, id), "Edit target "+id+" of "+r.Name, r.Account, r.crumbs())
+	f.Groups = ruleTargetGroups
+	return f.serveEdit(v, objectEdit{
+		noun: "target", next: r.subject(), write: r.putTarget,
+		read: func(ctx context.Context, a *api) (awsObject, error) {
+			targets, err := r.targets(ctx, a)
+			if err == nil && targets[id] == nil {
+				err = noSuchTarget(id)
+			}
+			return targets.child(id), err
+		},
+		values: func(a *api, t awsObject) map[string]string {
+			values := a.targetValues(t, ruleTargetGroups)
+			values["UseRole"] = strconv.FormatBool(t["RoleArn"] != nil)
+			return values
+		},
+		change: func(a *api, t awsObject) error { return v.changeRuleTarget(a, f, t) },
+	})
+}
+
+func (v *request) removeTargetButton(r ruleRef, id string) action {
+	button := r.button(v, "Remove…", "/rule/target/remove", "events:RemoveTargets")
+	button.Path, button.Danger = withParameter(button.Path, "id="+url.QueryEscape(id)), true
+	return button
+}
+
+func removeTarget(v *request, r ruleRef) error {
+	id := v.httpRequest.URL.Query().Get("id")
+	f := formBehind(v.removeTargetButton(r, id), "Remove target "+id+" from "+r.Name, r.Account, r.crumbs())
+	rule, err := v.readRule(r)
+	if i := slices.IndexFunc(rule.Targets, func(t eventsadmin.Target) bool { return t.ID == id }); i >= 0 {
+		f.Intro = "The rule stops delivering to " + destinationLink(rule.Targets[i].ARN).Text + ". " + targetLossText(rule.Targets[i].Pending)
+	} else if err = cmp.Or(err, noSuchTarget(id)); v.blocksForm(err) {
+		return err
+	}
+	return f.serve(v, func(a *api) (string, error) {
+		return donePath("target", "deleted", r.subject()), r.removeTargets(v.httpRequest.Context(), a, id)
+	})
+}

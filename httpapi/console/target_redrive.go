@@ -1,0 +1,135 @@
+package console
+
+import (
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/services/eventbridge/targetadmin"
+	"holdfast.internal/trouble"
+)
+
+// targetRedrive is the latest redrive of a target's dead letters.
+type targetRedrive struct {
+	Status         string
+	StartedMS      int64
+	Moved, Skipped uint64
+}
+
+func targetRedriveRoute(subscription string) string {
+	return pathOf("subscriptions", subscription, "redrive")
+}
+
+// latestTargetRedrive returns nil if there was no redrive, or the user may not read it.
+func (v *request) latestTargetRedrive(t targetadmin.Target) *targetRedrive {
+	var p admin.RedriveProgress
+	route := targetRedriveRoute(t.Subscription)
+	if t.Subscription == "" || t.DeadLetterARN == "" || v.may(http.MethodGet, route) != nil || v.get(route, &p) != nil || p.StartedMS == 0 {
+		return nil
+	}
+	return &targetRedrive{redriveStatus(&p), p.StartedMS, p.Moved, p.Skipped}
+}
+
+// targetRedrivePath returns the path of the form that redrives a target of source, which is a rule or a schedule.
+func targetRedrivePath(source trouble.Subject, subscription string) string {
+	if source.Type == trouble.ScheduleSubject {
+		return "/schedule/redrive" + nestedRefOf(source).query()
+	}
+	return withParameter("/rule/redrive"+nestedRefOf(source).query(), "subscription="+url.QueryEscape(subscription))
+}
+
+func (v *request) redriveTargetButton(source trouble.Subject, subscription string) action {
+	return action{Label: "Redrive…", Path: targetRedrivePath(source, subscription), Denied: v.may(http.MethodPost, targetRedriveRoute(subscription))}
+}
+
+func redriveRuleTarget(v *request, r ruleRef) error {
+	rule, err := v.readRule(r)
+	if err != nil {
+		return err
+	}
+	for _, t := range rule.Targets {
+		if t.Subscription == v.httpRequest.URL.Query().Get("subscription") {
+			return v.serveTargetRedrive("Redrive target "+t.ID+" of "+r.Name, r.subject(), t.Target, r.crumbs())
+		}
+	}
+	return refusef(http.StatusNotFound, "the rule no longer has this target")
+}
+
+func redriveSchedule(v *request, s scheduleRef) error {
+	schedule, err := v.readSchedule(s)
+	if err != nil {
+		return err
+	}
+	return v.serveTargetRedrive("Redrive schedule "+s.Name, s.subject(), schedule.Target, s.crumbs())
+}
+
+func (v *request) serveTargetRedrive(title string, source trouble.Subject, t targetadmin.Target, parents []crumb) error {
+	f := formBehind(action{Label: "Start redrive"}, title, source.Account, parents)
+	switch {
+	case t.DeadLetterARN == "":
+		f.Denied = refusef(http.StatusConflict, "the target has no dead-letter queue")
+	case t.Subscription == "":
+		f.Denied = refusef(http.StatusConflict, "the schedule has no dead letters")
+	default:
+		f.Denied = v.redriveTargetButton(source, t.Subscription).Denied
+		f.Intro = "The redrive delivers this target's dead letters from " + destinationLink(t.DeadLetterARN).Text + " to " + destinationLink(t.ARN).Text +
+			". Other messages stay in the dead-letter queue."
+		if t.Problem != "" {
+			f.Intro += " Deliveries still fail, because " + t.Problem + ". Fix that first."
+		} else {
+			f.Intro += " Messages that fail again are dead-lettered again."
+		}
+	}
+	f.Groups = []fieldGroup{{Legend: "Redrive", Fields: []field{
+		{Name: "rate", Label: "Maximum rate (messages per second)", Kind: numberField, Default: strconv.Itoa(redriveRate), Min: 1, Max: admin.MaxRedriveRate},
+	}}}
+	f.load(v, nil)
+	return f.serve(v, func(*api) (string, error) {
+		if t.DeadLetterARN == "" || t.Subscription == "" {
+			return "", f.Denied
+		}
+		return donePath("redrive", "started", source), v.startSubscriptionRedrive(targetRedriveRoute(t.Subscription))
+	})
+}
+
+// redrivableTarget is a target on the redrive page of its dead-letter queue.
+type redrivableTarget struct {
+	Source    trouble.Subject
+	ARN, Path string
+}
+
+// deadLetterTargets lists the targets that the user may see whose dead-letter queue is q.
+func (v *request) deadLetterTargets(q queueRef) (found []redrivableTarget, err error) {
+	var senders admin.QueueTopics
+	err = v.get(q.Path("topics")+"?targets=true", &senders)
+	for _, t := range senders.DeadLetterTargets {
+		source := trouble.SubjectOfSource(t.SourceARN)
+		found = append(found, redrivableTarget{source, t.ARN, targetRedrivePath(source, t.Subscription)})
+	}
+	return found, err
+}
+
+// targetFixFor returns the form that fixes a finding about a rule or schedule, or the zero action.
+func (v *request) targetFixFor(f trouble.Finding) action {
+	n := nestedRefOf(f.Subject)
+	switch string(f.Subject.Type) + " " + f.Kind {
+	case "rule rule-never-matches":
+		return n.button(v, "Edit rule", "/rule/edit", "events:PutRule")
+	case "rule target-gone", "rule dead-letter-queue-gone", "rule no-target-dead-letter-queue":
+		fix := n.button(v, "Edit targets", "/rule", "events:PutTargets")
+		fix.Path += "#targets"
+		return fix
+	case "schedule target-gone", "schedule dead-letter-queue-gone", "schedule no-target-dead-letter-queue":
+		return n.button(v, "Edit schedule", "/schedule/edit", "scheduler:UpdateSchedule")
+	case "schedule schedule-failed":
+		if !strings.Contains(f.Text, "schedule redrive") { // the occurrence was lost
+			break
+		}
+		if schedule, err := v.readSchedule(scheduleRef{n}); err == nil && schedule.Target.Subscription != "" {
+			return v.redriveTargetButton(f.Subject, schedule.Target.Subscription)
+		}
+	}
+	return action{}
+}
