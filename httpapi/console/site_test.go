@@ -57,7 +57,7 @@ func newSite(t testing.TB, options ...option) *site {
 }
 
 // newSiteWith is like newSite for a node that runs the given services, or only the built-in ones if there are none.
-func newSiteWith(t *testing.T, list services.List, options ...option) *site {
+func newSiteWith(t testing.TB, list services.List, options ...option) *site {
 	t.Helper()
 	start, newAPI := cluster.Start, func(node *cluster.Node, c httpapi.Config) (*httpapi.Server, error) { return httpapi.New(node, c) }
 	if list != nil {
