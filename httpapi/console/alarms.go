@@ -1,9 +1,11 @@
 package console
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"holdfast.internal/httpapi/console/bodies"
@@ -13,7 +15,20 @@ import (
 
 const alarmsEvery = 5 * time.Second
 
-func alarmPages() []page { return []page{{"GET /alarms", alarmsPage}, {"GET /alarm", alarmPage}} }
+func alarmPages() []page {
+	return slices.Concat(
+		[]page{{"GET /alarms", alarmsPage}, {"GET /alarm", alarmPage}},
+		withForm("/alarms/create", createAlarm), withForm("/alarm/edit", editAlarm), withForm("/alarm/{change}", changeAlarm),
+	)
+}
+
+// missingDataTexts explains the values of TreatMissingData.
+var missingDataTexts = map[cloudwatch.MissingData]string{
+	cloudwatch.TreatAsMissing:      "Periods without data are skipped. If no recent period has data, the state becomes INSUFFICIENT_DATA.",
+	cloudwatch.TreatAsIgnore:       "Periods without data are skipped. If no recent period has data, the alarm keeps its state.",
+	cloudwatch.TreatAsBreaching:    "If too few recent periods have data, the others count as breaching the threshold.",
+	cloudwatch.TreatAsNotBreaching: "If too few recent periods have data, the others count as not breaching the threshold.",
+}
 
 func alarmPath(account, name string) string {
 	return "/alarm" + viewQuery{"account": account, "name": name}.With()
@@ -45,10 +60,13 @@ func alarmsPage(v *request) error {
 		Query      viewQuery
 		Rows       []alarmRow
 		OwnAccount string
+		Create     action
 	}{Query: v.viewQuery("account", "queue", "topic", "state", "after"), OwnAccount: v.session.Caller.Account}
 	if err := v.getOptional("/alarms"+page.Query.With(), &page.AlarmList); err != nil {
 		return err
 	}
+	page.Create = v.createAlarmButton(v.viewQuery("account", "queue", "topic"))
+	page.Create.Primary = true
 	values := live{Rows: []string{}}
 	for _, a := range page.Alarms {
 		row := newAlarmRow(a)
@@ -60,12 +78,21 @@ func alarmsPage(v *request) error {
 func alarmPage(v *request) error {
 	var page struct {
 		cloudwatchadmin.AlarmDetails
-		Row alarmRow
+		Row         alarmRow
+		MissingData string
+		Buttons     []action
+		Denied      error // why the first of the disabled buttons is disabled
+		Graph       alarmGraph
 	}
 	if err := v.get(alarmPath(v.httpRequest.FormValue("account"), v.httpRequest.FormValue("name")), &page.AlarmDetails); err != nil {
 		return err
 	}
-	page.Row = newAlarmRow(page.Alarm)
+	page.Row, page.MissingData = newAlarmRow(page.Alarm), missingDataTexts[page.TreatMissingData]
+	page.Row.Key += fmt.Sprint("-", v.session.NowMS/time.Minute.Milliseconds()) // the graph gains a datapoint every minute
+	if !v.polled() {
+		page.Buttons, page.Graph = v.alarmButtons(page.Alarm), v.graphOf(page.Account, page.Name)
+		page.Denied = cmp.Or(page.Buttons[0].Denied, page.Buttons[1].Denied, page.Buttons[2].Denied)
+	}
 	return v.render(view{
 		Template: "alarm.html", Title: bodies.Field(page.Name), Section: "alarms", Crumbs: []crumb{{"Alarms", "/alarms"}}, Data: page,
 		Every: alarmsEvery, Live: func() live { return live{Rows: []string{page.Row.Key}} },
@@ -74,14 +101,17 @@ func alarmPage(v *request) error {
 
 // alarmCard is the page section that lists the alarms on a queue or topic.
 type alarmCard struct {
-	Rows []alarmRow
-	More string // path of the full list; set only if Rows is incomplete
+	Rows   []alarmRow
+	More   string // path of the full list; set only if Rows is incomplete
+	Create action
 }
 
 // alarmsOn returns the alarms on a queue or topic and adds their states to the live values in cells. It returns no
 // alarms if the user may not list them.
 func (v *request) alarmsOn(kind, account, name string, cells map[string]string) (card alarmCard, err error) {
-	path := "/alarms" + viewQuery{"account": account, kind: name}.With()
+	query := viewQuery{"account": account, kind: name}
+	path := "/alarms" + query.With()
+	card.Create = v.createAlarmButton(query)
 	if v.may(http.MethodGet, path) != nil {
 		return card, nil
 	}

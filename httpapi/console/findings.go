@@ -41,6 +41,8 @@ func subjectPath(s trouble.Subject) string {
 		return rulePath(s.Account, s.Name)
 	case s.Type == trouble.ScheduleGroupSubject, s.Type == trouble.ScheduleSubject:
 		return schedulePath(s.Account, s.Name)
+	case s.Type == functionType:
+		return functionPath(s.Name)
 	case s.Account != "":
 		return "/queues?account=" + s.Account
 	}

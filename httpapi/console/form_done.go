@@ -10,8 +10,8 @@ import (
 
 // What donePage can report. Like savedPage, it displays no free text from its URL.
 var (
-	doneNouns = []string{"bus", "rule", "target", "event", "schedule", "schedule group", "alarm", "alarm actions", "mapping", "function", "topic", "redrive"}
-	doneVerbs = []string{"created", "updated", "enabled", "disabled", "deleted", "sent", "started", "unchanged"}
+	doneNouns = []string{"bus", "rule", "target", "event", "schedule", "schedule group", "alarm", "alarm actions", "mapping", "function", "topic", "subscription", "redrive"}
+	doneVerbs = []string{"created", "updated", "enabled", "disabled", "deleted", "sent", "started", "added", "removed", "unchanged"}
 )
 
 // resourceKinds describes the types of resources that have pages.
@@ -23,6 +23,7 @@ var resourceKinds = map[trouble.SubjectType]struct{ noun, plural, section string
 	trouble.ScheduleGroupSubject: {"group", "schedules", "schedules"},
 	trouble.ScheduleSubject:      {"schedule", "schedules", "schedules"},
 	cloudwatchadmin.AlarmSubject: {"alarm", "alarms", "alarms"},
+	functionType:                 {"function", "functions", "functions"},
 }
 
 // donePath returns the path of the page that confirms a change, such as "target" "deleted". That page links to the

@@ -8,7 +8,9 @@ type page struct {
 	serve   func(*request) error // must write nothing if it fails, since the error is rendered as a page
 }
 
-func pages() []page { return slices.Concat(corePages(), busPages(), schedulePages(), alarmPages()) }
+func pages() []page {
+	return slices.Concat(corePages(), busPages(), schedulePages(), alarmPages(), functionPages(), topicDeletionPages())
+}
 
 // withForm returns the two routes of a page that shows a form and handles its submission.
 func withForm(path string, serve func(*request) error) []page {

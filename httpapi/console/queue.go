@@ -27,6 +27,7 @@ type queueView struct {
 	Topics          admin.QueueTopics
 	Denied          denials
 	Edit, Pause     action
+	MappingCard     mappingCard
 	History         *charts
 	encryptedAtRest bool
 }
@@ -54,6 +55,7 @@ func queuePage(v *request) error {
 		data.Trouble, data.Advice, data.Unexamined = v.queueFindings(q)
 		data.Denied, data.Edit = v.denials(q), v.editQueueButton(q)
 		data.Pause = v.pauseButton(q, data.Queue.Paused)
+		data.MappingCard = v.mappingCard(data.Mappings.Mappings, viewQuery{"account": q.Account, "queue": q.Name}, data.Cells)
 		data.encryptedAtRest = v.session.EncryptedAtRest()
 		if err := v.get(q.Path("topics"), &data.Topics); err != nil {
 			return err

@@ -24,6 +24,7 @@ import (
 	"holdfast.internal/httpapi/console"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/httpapi/adminhttp"
+	"holdfast.internal/internal/services"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 )
@@ -39,6 +40,7 @@ type site struct {
 	api, admin string // base URLs of the two ports
 	browser    *http.Client
 	apiServer  *httpapi.Server
+	services   services.List
 	skipped    atomic.Int64 // nanoseconds added to the node's clock by skip
 }
 
@@ -51,19 +53,29 @@ func readsOnly(_ *admin.Config, c *console.Config) { c.Mode = console.ReadOnly }
 
 func newSite(t *testing.T, options ...option) *site {
 	t.Helper()
+	return newSiteWith(t, nil, options...)
+}
+
+// newSiteWith is like newSite for a node that runs the given services, or only the built-in ones if there are none.
+func newSiteWith(t *testing.T, list services.List, options ...option) *site {
+	t.Helper()
+	start, newAPI := cluster.Start, func(node *cluster.Node, c httpapi.Config) (*httpapi.Server, error) { return httpapi.New(node, c) }
+	if list != nil {
+		start, newAPI = list.StartNode, list.NewAPI
+	}
 	jar, _ := cookiejar.New(nil)
-	s := &site{t: t, browser: &http.Client{Jar: jar}}
+	s := &site{t: t, services: list, browser: &http.Client{Jar: jar}}
 	began := time.Now()
 	elapsed := func() time.Duration { return time.Since(began) + time.Duration(s.skipped.Load()) }
 	var err error
-	s.node, err = cluster.Start(t.Context(), cluster.Config{
+	s.node, err = start(t.Context(), cluster.Config{
 		DataDir: t.TempDir(), Ephemeral: true, DiskReserve: 1, Memory: 1 << 40, Logger: slog.New(slog.DiscardHandler),
 		Elapsed: elapsed, Now: func() time.Time { return began.Add(elapsed()) }, Site: delivery.Site{Loopback: true},
 	})
 	s.must(err)
 	t.Cleanup(func() { s.must(s.node.Close()) })
 
-	api, err := httpapi.New(s.node, httpapi.Config{})
+	api, err := newAPI(s.node, httpapi.Config{})
 	s.must(err)
 	port, err := net.Listen("tcp", "127.0.0.1:0")
 	s.must(err)
@@ -86,7 +98,11 @@ func (s *site) newPort(options ...option) http.Handler {
 	for _, change := range options {
 		change(&routes, &pages)
 	}
-	pages.Port = admin.New(routes)
+	if s.services != nil {
+		pages.Port = s.services.NewAdmin(s.node, routes)
+	} else {
+		pages.Port = admin.New(routes)
+	}
 	return console.New(pages)
 }
 

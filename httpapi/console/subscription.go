@@ -37,6 +37,9 @@ func (t *topicView) ActionsOf(s admin.Subscription) []action {
 	if s.DeadLetterQueue != "" {
 		actions = append(actions, action{Label: "Redrive…", Path: ref.Path("redrive")})
 	}
+	if !s.Pending { // SNS cannot delete an unconfirmed subscription
+		actions = append(actions, action{Label: "Delete…", Path: ref.Path("delete") + t.Query.With(), Danger: true, Denied: t.unsubscribeDenied})
+	}
 	return actions
 }
 

@@ -49,6 +49,7 @@ func templateFuncs(depth int) template.FuncMap {
 
 		"attributeEffect": attributeEffect,
 		"destinationLink": destinationLink,
+		"functionPath":    functionPath,
 		"isFIFO":          sqs.IsFIFO,
 		"messageState":    messageState,
 		"patternLines":    patternLines,

@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/sns"
 	"holdfast.internal/trouble"
 )
@@ -33,10 +34,11 @@ type topicView struct {
 	History         *charts
 	Outcome         *admin.Published
 	Edit, Subscribe action
+	Delete          action
 	cells           map[string]string
 	admin           string // value of --admin in the CLI commands on the page
 
-	editSubscriptionDenied error
+	editSubscriptionDenied, unsubscribeDenied error
 }
 
 // topic reads the topic that the URL names.
@@ -86,6 +88,7 @@ func (v *request) readTopicBackground(t *topicView) (err error) {
 	t.Trouble, t.Advice = splitAdvice(v.findingRows(slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return f.Subject != subject })))
 	t.Edit, t.Subscribe = v.editTopicButton(t.Account, t.Name), v.subscribeButton(t.shownTopic)
 	t.editSubscriptionDenied = v.mayCall("sns:SetSubscriptionAttributes", t.Account, t.Name)
+	t.Delete, t.unsubscribeDenied = v.deleteTopicButton(t.shownTopic), v.mayCall("sns:Unsubscribe", t.Account, t.Name)
 	if t.History, err = v.history(t.Path); err != nil {
 		return err
 	}
@@ -112,10 +115,13 @@ func (t *topicView) Remedy(s admin.Subscription) string {
 // endpointLink is the data for the template "endpoint".
 type endpointLink struct{ Text, Path string }
 
-// Endpoint formats a subscription's endpoint. Only a queue in this region becomes a link.
+// Endpoint formats a subscription's endpoint. Only a queue or function in this region becomes a link.
 func (t shownTopic) Endpoint(text string) endpointLink {
 	own, _ := arns.Parse(t.ARN)
 	arn, ok := arns.Parse(text)
+	if to := target.ParseDestination(text); to.Kind == target.Function && to.Region == own.Region {
+		return endpointLink{text, functionPath(to.Name)}
+	}
 	if !ok || arn.Service != "sqs" || arn.Region != own.Region {
 		return endpointLink{Text: text}
 	}

@@ -17,13 +17,13 @@ test("a queue's page follows the calls of its event source mapping", async ({ pa
   await expect(mappings).toHaveCount(0);
   await page.goto(node.queuePage("orders"));
   const cells = mappings.getByRole("row", { name: /^ship/ }).getByRole("cell");
-  await expect(cells).toHaveText(["Enabled", "10", "0", "0", "0", "0", "none"]);
+  await expect(cells).toHaveText(["Enabled", "10", "0", "0", "0", "0", "none", /Disable/]);
 
   await node.send("orders", "parcel");
   await expect(cells.nth(2)).toHaveText("1");
   await expect.poll(() => calls.length).toBe(1);
   calls[0]?.writeHead(500).end(`<img src=x onerror=alert(1)> ${"x".repeat(150)}`);
-  const failed = ["Enabled", "10", "0", "1", "1", "0", /^failure: .*500.*<img src=x onerror=alert\(1\)> x+.* ago\)$/];
+  const failed = ["Enabled", "10", "0", "1", "1", "0", /^failure: .*500.*<img src=x onerror=alert\(1\)> x+.* ago\)$/, /Disable/];
   await expect(cells).toHaveText(failed);
   await page.reload();
   await expect(cells).toHaveText(failed);
