@@ -107,9 +107,10 @@ func TestAlarmGraphShowsTheEvaluatedSeriesToThoseWhoMayReadIt(t *testing.T) {
 	s := newSiteWith(t, services.All())
 	s.cloudWatch("PutMetricAlarm", depthAlarm)
 	s.get(depthPage).want(200, "no datapoints yet", "Threshold: 5<")
+	now := s.node.Now()
 	for _, minutesAgo := range []time.Duration{6, 5, 5, 2} {
 		s.cloudWatch("PutMetricData", fmt.Sprintf(`{"Namespace":"Shop","MetricData":[{"MetricName":"Depth","Unit":"Count",
-			"Dimensions":[{"Name":"a=b","Value":"c "}],"Value":4,"Timestamp":%d}]}`, s.node.Now().Add(-minutesAgo*time.Minute)/1000))
+			"Dimensions":[{"Name":"a=b","Value":"c "}],"Value":4,"Timestamp":%d}]}`, now.Add(-minutesAgo*time.Minute)/1000))
 	}
 	shown := s.get(depthPage).want(200, "Sum of Depth", "<td>8</td>", `class="threshold" d="M0 50H100"`)
 	if !regexp.MustCompile(`"series-0" d="M[\d.]+ 60h0L[\d.]+ 20M[\d.]+ 60h0"`).MatchString(shown.HTML) {
