@@ -19,11 +19,11 @@ type leaderQuery struct {
 	Relay bool // the receiver should relay the query, because the sender cannot reach the leader
 }
 
-// NewLeaderQuery registers a read of something that only the leader has in memory, such as the
-// statistics of a worker, and returns a function that runs it on the leader from any node. Every
-// node must register it under the same name, and In and Out must survive encoding as JSON.
+// NewLeaderQuery registers a function that needs what only the leader has in memory, such as a lock
+// or the statistics of a worker, and returns a function that runs it on the leader from any node.
+// Every node must register it under the same name, and In and Out must survive encoding as JSON.
 //
-// The read is not linearizable: a leader that has just been deposed may still respond.
+// The call is not linearizable: a leader that has just been deposed may still respond.
 func NewLeaderQuery[In, Out any](n *Node, name string, read func(In) Out) func(context.Context, In) (Out, error) {
 	n.leaderQueries.Store(name, leaderQueryFunc(func(input []byte) ([]byte, error) {
 		var in In

@@ -82,6 +82,7 @@ func alarmPage(v *request) error {
 		MissingData string
 		Buttons     []action
 		Denied      error // why the first of the disabled buttons is disabled
+		Flow        *flowView
 		Graph       alarmGraph
 	}
 	if err := v.get(alarmPath(v.httpRequest.FormValue("account"), v.httpRequest.FormValue("name")), &page.AlarmDetails); err != nil {
@@ -89,12 +90,16 @@ func alarmPage(v *request) error {
 	}
 	page.Row, page.MissingData = newAlarmRow(page.Alarm), missingDataTexts[page.TreatMissingData]
 	page.Row.Key += fmt.Sprint("-", v.session.NowMS/time.Minute.Milliseconds()) // the graph gains a datapoint every minute
+	var err error
+	if page.Flow, err = v.neighborhood(alarmSubject(page.Account, page.Name)); err != nil {
+		return err
+	}
 	if !v.polled() {
 		page.Buttons, page.Graph = v.alarmButtons(page.Alarm), v.graphOf(page.Account, page.Name)
 		page.Denied = cmp.Or(page.Buttons[0].Denied, page.Buttons[1].Denied, page.Buttons[2].Denied)
 	}
 	return v.render(view{
-		Template: "alarm.html", Title: bodies.Field(page.Name), Section: "alarms", Crumbs: []crumb{{"Alarms", "/alarms"}}, Data: page,
+		Template: "alarm.html", Title: bodies.Field(page.Name), Section: "alarms", Crumbs: []crumb{{"Alarms", "/alarms"}}, Data: page, Flow: page.Flow,
 		Every: alarmsEvery, Live: func() live { return live{Rows: []string{page.Row.Key}} },
 	})
 }

@@ -149,6 +149,7 @@ func busPage(v *request) error {
 		Query           viewQuery
 		Trouble, Advice []findingRow
 		Unexamined      error
+		Flow            *flowView
 		Description     string
 		Actions         actionBar
 		CreateRule      action
@@ -167,6 +168,10 @@ func busPage(v *request) error {
 		}
 		page.add("rule "+r.Name, map[string]string{"invocations": number(r.Invocations), "failed": number(r.FailedInvocations)})
 	}
+	var err error
+	if page.Flow, err = v.neighborhood(page.Ref.subject()); err != nil {
+		return err
+	}
 	if !v.polled() {
 		page.Description = v.optionalDefinition("events:DescribeEventBus", page.Ref.subject(), page.Ref.describe).text("Description")
 		page.Actions = actionBar{{Label: "Dry run", Path: page.Ref.Page("/match")}, v.sendEventButton(page.Ref), v.editBusButton(page.Ref)}
@@ -180,7 +185,7 @@ func busPage(v *request) error {
 		})
 	}
 	return v.render(view{
-		Template: "bus.html", Title: page.Bus.Name, Section: "buses", Crumbs: []crumb{{"Event buses", "/buses"}}, Data: page,
+		Template: "bus.html", Title: page.Bus.Name, Section: "buses", Crumbs: []crumb{{"Event buses", "/buses"}}, Data: page, Flow: page.Flow,
 		Every: busesEvery, Live: page.values,
 	})
 }

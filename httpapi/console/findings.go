@@ -8,6 +8,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchadmin"
+	"holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/trouble"
 )
 
@@ -43,7 +44,7 @@ func subjectPath(s trouble.Subject) string {
 		return rulePath(s.Account, s.Name)
 	case s.Type == trouble.ScheduleGroupSubject, s.Type == trouble.ScheduleSubject:
 		return schedulePath(s.Account, s.Name)
-	case s.Type == functionType:
+	case s.Type == flow.FunctionSubject:
 		return functionPath(s.Name)
 	case s.Account != "":
 		return "/queues?account=" + s.Account

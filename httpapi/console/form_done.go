@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchadmin"
+	"holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/trouble"
 )
 
@@ -23,7 +24,7 @@ var resourceKinds = map[trouble.SubjectType]struct{ noun, plural, section string
 	trouble.ScheduleGroupSubject: {"group", "schedules", "schedules"},
 	trouble.ScheduleSubject:      {"schedule", "schedules", "schedules"},
 	cloudwatchadmin.AlarmSubject: {"alarm", "alarms", "alarms"},
-	functionType:                 {"function", "functions", "functions"},
+	flow.FunctionSubject:         {"function", "functions", "functions"},
 }
 
 // donePath returns the path of the page that confirms a change, such as "target" "deleted". That page links to the

@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
+	"holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/trouble"
 )
 
@@ -101,7 +102,7 @@ func createMapping(v *request) error {
 			return "", err
 		}
 		ctx, source := v.httpRequest.Context(), a.queueARN(f.value("Queue"))
-		if origin.Type == functionType {
+		if origin.Type == flow.FunctionSubject {
 			origin.Name = f.value("FunctionName")
 		} else {
 			origin.Account, origin.Name = f.Account, mappingDefinition{EventSourceARN: source}.queue()

@@ -10,11 +10,9 @@ import (
 
 	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
+	"holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/trouble"
 )
-
-// functionType lets donePath and subjectPath link to a function. No finding has this type.
-const functionType trouble.SubjectType = "function"
 
 // functionNames matches what a mapping, target or subscription can name. A page shows no other text from its URL.
 var functionNames = regexp.MustCompile(`^[\w.-]{1,256}(:[\w$.-]{1,256})?$`)
@@ -31,7 +29,7 @@ func functionPages() []page {
 func functionPath(name string) string { return "/function" + viewQuery{"name": name}.With() }
 
 func functionSubject(name string) trouble.Subject {
-	return trouble.Subject{Type: functionType, Name: name}
+	return trouble.Subject{Type: flow.FunctionSubject, Name: name}
 }
 
 // functionRow is a function in the list or on its own page. It need not be configured.
@@ -128,7 +126,12 @@ func functionPage(v *request) error {
 		Card     mappingCard
 		Buttons  []action
 		Operator bool
-	}{row, v.mappingCard(list.Mappings, viewQuery{"function": row.Name}, cells), []action{v.addFunctionButton(row.Name)}, v.session.Caller.Operator}
+		Flow     *flowView
+	}{row, v.mappingCard(list.Mappings, viewQuery{"function": row.Name}, cells), []action{v.addFunctionButton(row.Name)}, v.session.Caller.Operator, nil}
+	unqualified, _, _ := strings.Cut(row.Name, ":")
+	if page.Flow, err = v.neighborhood(trouble.Subject{Type: flow.FunctionSubject, Account: v.session.Caller.Account, Name: unqualified}); err != nil {
+		return err
+	}
 	if row.HasOwnEntry() {
 		query := viewQuery{"name": row.Name}.With()
 		page.Buttons = []action{
@@ -137,7 +140,7 @@ func functionPage(v *request) error {
 		}
 	}
 	return v.render(view{
-		Template: "function.html", Title: row.Name, Section: "functions", Crumbs: []crumb{{"Functions", "/functions"}}, Data: page,
+		Template: "function.html", Title: row.Name, Section: "functions", Crumbs: []crumb{{"Functions", "/functions"}}, Data: page, Flow: page.Flow,
 		Every: 2 * time.Second, Live: func() live { return live{Cells: cells} },
 	})
 }

@@ -87,6 +87,7 @@ type ruleView struct {
 	eventsadmin.Rule
 	liveCells
 	Ref              ruleRef
+	Flow             *flowView
 	Key, Description string
 	Shown            []ruleTargetView
 	Actions          actionBar
@@ -107,10 +108,16 @@ func rulePage(v *request, r ruleRef) error {
 	page.Key = contentKey(rule.Enabled, rule.Pattern, rule.Schedule, rule.NextMS, page.Shown)
 	page.add(page.Key, nil)
 	page.set("rule", map[string]string{"invocations": number(rule.Invocations), "failed": number(rule.FailedInvocations)})
+	if page.Flow, err = v.neighborhood(r.subject()); err != nil {
+		return err
+	}
 	if !v.polled() {
 		page.addDetails(v)
 	}
-	return v.render(view{Template: "rule.html", Title: r.Name, Section: "buses", Crumbs: r.bus().crumbs(), Data: page, Every: busesEvery, Live: page.values})
+	return v.render(view{
+		Template: "rule.html", Title: r.Name, Section: "buses", Crumbs: r.bus().crumbs(), Data: page, Flow: page.Flow,
+		Every: busesEvery, Live: page.values,
+	})
 }
 
 // addDetails adds what polls do not need.

@@ -53,6 +53,7 @@ func (v *request) readSchedule(s scheduleRef) (schedule scheduleradmin.Schedule,
 type scheduleView struct {
 	scheduleradmin.Schedule
 	Key             string
+	Flow            *flowView
 	Definition      awsObject // nil if the user may not read it
 	Facts           []objectFact
 	Occurrences     []occurrence
@@ -77,6 +78,9 @@ func schedulePage(v *request, s scheduleRef) error {
 	}
 	page := &scheduleView{Schedule: schedule, Redrive: v.latestTargetRedrive(schedule.Target)}
 	page.Key = contentKey(schedule, page.Redrive)
+	if page.Flow, err = v.neighborhood(s.subject()); err != nil {
+		return err
+	}
 	if !v.polled() {
 		page.Unevaluated = page.addOccurrences(clustertime.Time(v.session.NowMS))
 		page.Definition = v.optionalDefinition("scheduler:GetSchedule", s.subject(), s.describe)
@@ -88,7 +92,7 @@ func schedulePage(v *request, s scheduleRef) error {
 		page.Trouble, page.Advice, page.Unexamined = v.findingsAbout(s.subject())
 	}
 	return v.render(view{
-		Template: "schedule.html", Title: s.Name, Section: "schedules", Crumbs: s.crumbs()[:2], Data: page,
+		Template: "schedule.html", Title: s.Name, Section: "schedules", Crumbs: s.crumbs()[:2], Data: page, Flow: page.Flow,
 		Every: schedulesEvery, Live: func() live { return live{Rows: []string{page.Key}} },
 	})
 }
