@@ -2,9 +2,11 @@ package raftfsm
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
 )
 
 func isSignedText(envelope []byte) bool { return bytes.Contains(envelope, []byte(`"Sign`)) }
@@ -50,4 +52,24 @@ func TestEndpointsAndTheirDeadLettersAreSignedWithoutQueueSignatures(t *testing.
 	}
 	verify(t, m, sent[0], "1")
 	verify(t, m, dead[0].Body, "1")
+}
+
+// A member of the previous release would read unsignedMark as a protocol, and its state would differ.
+func TestCopiesFromFIFOTopicsAreSignedUntilTheUpgrade(t *testing.T) {
+	m := &testMachine{t: t, Machine: New(newMemoryBodies(), nil), now: testStart}
+	seed := formedSettings()
+	seed.Version = unsignedVersion - 1
+	m.must(Form{ClusterID: "c-1", Settings: seed})
+	m.createFIFOTopic("t.fifo")
+	m.subscribe(1, "t.fifo", "a.fifo")
+	m.publishFIFO("t.fifo", "before")
+	m.must(SetVersion{Version: unsignedVersion})
+	m.publishFIFO("t.fifo", "after")
+	var signed []bool
+	for _, received := range m.receive(testQueue("a.fifo")).Result.(sqs.ReceiveMessageResult).Messages {
+		signed = append(signed, IsSigned(received.Copy))
+	}
+	if want := []bool{true, false}; !slices.Equal(signed, want) {
+		t.Errorf("signed before and after the upgrade: got %v, want %v", signed, want)
+	}
 }
