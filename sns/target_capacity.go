@@ -9,44 +9,47 @@ import (
 // An accepted event is never dropped for lack of capacity. New events are rejected while a
 // destination that they would reach is at its limit, and accepted ones wait beyond that (see mustWait).
 
-// admitEvents returns an error if a bus must reject the events of c. It may remove events that no target matches.
+// admitEvents returns an error if a bus must reject the events of c. Of a service's events, it removes those that no
+// target matches, so that a full bus or disk does not block a change that no rule is interested in.
 func (s *State) admitEvents(at *Moment, t *topic, c *PublishEvents) *Error {
-	isBacklogged := func() bool { return len(c.Events) > 0 && s.isBacklogged(at, t, len(c.Events), sizeOfEvents(c.Events)) }
-	switch c.Admission {
-	case target.FromClient:
+	if c.Admission == target.FromClient {
 		return s.checkEvents(at, t, c.Events, false)
-	case target.Deferred:
-		if at.Backpressure || isBacklogged() { // a full bus must not block a change that no rule is interested in
-			c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e EventEntry) bool { return s.matchesNoTarget(at, t, e.JSON) })
-		}
-		if isBacklogged() {
-			return throttled()
-		}
-		return s.checkTargets(at, t, c.Events, false)
-	case target.Urgent:
-		if isBacklogged() && s.isCongested(t) {
-			return throttled()
+	}
+	urgent, limit, offered := c.Admission == target.Urgent, maxCheckSteps/2, len(c.Events)
+	if urgent {
+		limit = s.left // one entry has many such commands
+	}
+	c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e EventEntry) bool { return s.matchesNoTarget(at, t, e.JSON, limit) })
+	if len(c.Events) > 0 && s.isBacklogged(at, t, len(c.Events), sizeOfEvents(c.Events)) && (!urgent || s.isCongested(t)) {
+		return throttled()
+	}
+	if !urgent {
+		if err := s.checkTargets(at, t, c.Events, false); err != nil {
+			return err
 		}
 	}
+	discarded := uint64(offered - len(c.Events))
+	t.counters.Published, t.unmatched = t.counters.Published+discarded, t.unmatched+discarded
 	return nil
 }
 
-// matchesNoTarget reports whether the entry's remaining steps suffice to find that no target of a bus matches an event.
-func (s *State) matchesNoTarget(at *Moment, t *topic, text []byte) bool {
+// matchesNoTarget reports whether no target of a bus matches an event. It gives up once the command has spent limit
+// steps on checks.
+func (s *State) matchesNoTarget(at *Moment, t *topic, text []byte, limit int) bool {
 	event := &target.Event{JSON: text, IngestedAt: at.Now}
 	for sub := range t.receivers.All {
-		if s.left <= 0 {
+		if s.checkSteps >= limit {
 			return false
 		}
 		if sub.target().transient {
 			continue
 		}
 		match := at.Owner.Match(t.ref(sub), event)
-		if spend(&s.left, 1+match.Steps); match.Matched || match.Invalid {
+		if s.spendOnCheck(1 + match.Steps); match.Matched || match.Invalid {
 			return false
 		}
 	}
-	spend(&s.left, len(text)/parsedBytesPerStep)
+	s.spendOnCheck(len(text) / parsedBytesPerStep)
 	return true
 }
 

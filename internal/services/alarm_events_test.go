@@ -166,11 +166,7 @@ func TestAlarmCallsAreThrottledWhileTheTargetOfTheirEventIsFull(t *testing.T) {
 	})
 	runDenyNode(t, "account at its quota, and none of many rules matches", raftfsm.StateVersion, func(n *denyNode) {
 		const alarms, rules = 100, 120
-		for i := range rules {
-			name := new("r" + strconv.Itoa(i))
-			n.Must(n.Events.PutRule(n.T.Context(), &eventbridge.PutRuleInput{Name: name, EventPattern: new(`{"source":["shop"]}`)}))
-			n.Must(n.Events.PutTargets(n.T.Context(), &eventbridge.PutTargetsInput{Rule: name, Targets: []eventtypes.Target{{Id: name, Arn: new(spareQueue)}}}))
-		}
+		n.putUnrelatedRules(rules)
 		n.Expect(`PATCH /accounts/`+account+` {"max_messages":1}`, "^200 ")
 		n.send()
 		n.putAlarms(alarms)
@@ -190,9 +186,8 @@ func TestAlarmCallsAreThrottledWhileTheTargetOfTheirEventIsFull(t *testing.T) {
 
 func TestUnmatchedAlarmEventsAreNotStoredWhileTheDiskIsFull(t *testing.T) {
 	runSmallNode(t, func(small *smallNode) {
-		n := &denyNode{Node: small.Node, as: httpapi.Principal{Account: account}}
-		n.Must(n.SQS.CreateQueue(n.T.Context(), &awssqs.CreateQueueInput{QueueName: new("spare")}))
-		n.routeAlarmEvents("State Change")
+		n := &denyNode{Node: small.Node, as: httpapi.Principal{Account: small.Broker.Node.Settings().Account}}
+		n.putUnrelatedRules(12)
 		n.putAlarms(100)
 		small.disk.Store(-140 << 20)
 		time.Sleep(5 * time.Second)
@@ -200,7 +195,18 @@ func TestUnmatchedAlarmEventsAreNotStoredWhileTheDiskIsFull(t *testing.T) {
 			n.cloudWatch([]string{"DisableAlarmActions", "EnableAlarmActions"}[i%2], alarmNames(100))
 		}
 		n.cloudWatch("DeleteAlarms", alarmNames(100))
+		n.Expect("GET /buses", `"unfinished":0,`, `"put":3200,"unmatched":3200,`)
 	})
+}
+
+// putUnrelatedRules adds rules to the default bus that match no alarm event.
+func (n *denyNode) putUnrelatedRules(count int) {
+	queue := new("arn:aws:sqs:us-east-1:" + n.as.Account + ":spare")
+	for i := range count {
+		name := new("r" + strconv.Itoa(i))
+		n.Must(n.Events.PutRule(n.T.Context(), &eventbridge.PutRuleInput{Name: name, EventPattern: new(`{"source":["shop"]}`)}))
+		n.Must(n.Events.PutTargets(n.T.Context(), &eventbridge.PutTargetsInput{Rule: name, Targets: []eventtypes.Target{{Id: name, Arn: queue}}}))
+	}
 }
 
 // alarmNames returns a request with the names of the alarms that putAlarms creates.

@@ -16,7 +16,8 @@ import (
 	"holdfast.internal/wal"
 )
 
-// newMachineWithBus returns a machine whose default bus sends the state changes of the alarm "a" to the queue "events".
+// newMachineWithBus returns a machine whose default bus sends the state changes of the alarm "a" to the queue "events",
+// and all events of the alarm "filler" to another queue.
 func newMachineWithBus(t *testing.T) *machine {
 	t.Helper()
 	registry, err := raftfsm.NewRegistry(raftfsm.SQS, raftfsm.SNS, raftfsm.IAM, cloudwatch.Service, events.Service)
@@ -24,12 +25,15 @@ func newMachineWithBus(t *testing.T) *machine {
 	m := emptyMachine(t)
 	m.Machine = registry.NewMachine(wal.NewBodies(), nil).WithoutRecovery()
 	m.Bootstrap(eventformat.AlarmEventsVersion)
-	m.Must(sqs.CreateQueue{Queue: sqs.QueueKey(key("events"))})
-	const pattern = `{"detail-type":["CloudWatch Alarm State Change"],"detail":{"alarmName":["a"]}}`
-	rule := events.RuleKey{Bus: events.BusKey{Account: own, Name: eventformat.DefaultBus}, Name: "r"}
-	m.Must(events.PutRule{RuleKey: rule, Config: events.RuleConfig{Pattern: pattern, State: events.Enabled}})
-	queue := events.TargetConfig{ID: "t", Spec: target.Spec{ARN: "arn:aws:sqs:us-east-1:" + own + ":events"}}
-	m.Must(events.PutTargets{RuleKey: rule, Targets: []events.TargetConfig{queue}})
+	for name, pattern := range map[string]string{
+		"events": `{"detail-type":["CloudWatch Alarm State Change"],"detail":{"alarmName":["a"]}}`, "filler": `{"detail":{"alarmName":["filler"]}}`,
+	} {
+		m.Must(sqs.CreateQueue{Queue: sqs.QueueKey(key(name))})
+		rule := events.RuleKey{Bus: events.BusKey{Account: own, Name: eventformat.DefaultBus}, Name: name}
+		m.Must(events.PutRule{RuleKey: rule, Config: events.RuleConfig{Pattern: pattern, State: events.Enabled}})
+		queue := events.TargetConfig{ID: "t", Spec: target.Spec{ARN: "arn:aws:sqs:us-east-1:" + own + ":" + name}}
+		m.Must(events.PutTargets{RuleKey: rule, Targets: []events.TargetConfig{queue}})
+	}
 	return m
 }
 
