@@ -15,6 +15,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/eventsadmin"
 	"holdfast.internal/internal/services/eventbridge/scheduleradmin"
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
+	"holdfast.internal/internal/trouble/flow"
 	doctable "holdfast.internal/jepsen/manual/table"
 )
 
@@ -97,6 +98,7 @@ var adminBodies = []any{
 	eventsadmin.Event{},
 	eventsadmin.Matches{},
 	eventsadmin.RuleList{},
+	flow.Map{},
 	lambdaadmin.FunctionList{},
 	scheduleradmin.Schedule{},
 }
