@@ -2,8 +2,9 @@ package console
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,13 +12,27 @@ import (
 	"holdfast.internal/internal/pure/metricdata"
 )
 
-// alarmDefinition holds the members of a PutMetricAlarm request. They stay JSON, so that an edit keeps those that the
-// form does not show.
-type alarmDefinition map[string]json.RawMessage
-
 var (
 	alarmActionMembers  = []string{"AlarmActions", "OKActions", "InsufficientDataActions"}
 	singleMetricMembers = []string{"Namespace", "MetricName", "Dimensions", "Statistic", "Period", "Unit"}
+
+	// topicsMember is a list of topic ARNs. The field has names or ARNs, separated by commas or spaces.
+	topicsMember = &memberType{
+		show: func(a *api, topics any) string {
+			return strings.ReplaceAll(strings.Join(memberAs[[]string](topics), ", "), a.TopicARN(""), "")
+		},
+		parse: func(a *api, text string, _ any) (any, error) {
+			topics := strings.Fields(strings.ReplaceAll(text, ",", " "))
+			for i, topic := range topics {
+				topics[i] = a.destinationARN("topic", topic)
+			}
+			return topics, nil
+		},
+	}
+	dimensionsMember = &memberType{
+		show:  func(_ *api, dimensions any) string { return strings.Join(dimensionLines(dimensions), "\n") },
+		parse: parseDimensions,
+	}
 )
 
 func (a *api) cloudWatch(ctx context.Context, action string, in, out any) error {
@@ -27,140 +42,72 @@ func (a *api) cloudWatch(ctx context.Context, action string, in, out any) error 
 	return nil
 }
 
-func (a *api) alarmDefinition(ctx context.Context, name string) (alarmDefinition, error) {
-	var found struct{ MetricAlarms []alarmDefinition }
-	if err := a.cloudWatch(ctx, "DescribeAlarms", map[string]any{"AlarmNames": []string{name}}, &found); err != nil {
-		return nil, err
-	}
-	if len(found.MetricAlarms) == 0 {
-		return nil, refusef(http.StatusNotFound, "the alarm does not exist")
-	}
-	d := found.MetricAlarms[0]
-	for member := range d {
-		if strings.HasPrefix(member, "State") || member == "AlarmArn" || member == "AlarmConfigurationUpdatedTimestamp" {
-			delete(d, member)
+// describeAlarm returns a reader for the members of an alarm that PutMetricAlarm takes.
+func describeAlarm(name string) objectReader {
+	return func(ctx context.Context, a *api) (awsObject, error) {
+		var found struct{ MetricAlarms []awsObject }
+		if err := a.cloudWatch(ctx, "DescribeAlarms", awsObject{"AlarmNames": []string{name}}, &found); err != nil {
+			return nil, err
 		}
+		if len(found.MetricAlarms) == 0 {
+			return nil, refusef(http.StatusNotFound, "the alarm does not exist")
+		}
+		maps.DeleteFunc(found.MetricAlarms[0], func(member string, _ any) bool {
+			return strings.HasPrefix(member, "State") || member == "AlarmArn" || member == "AlarmConfigurationUpdatedTimestamp"
+		})
+		return found.MetricAlarms[0], nil
 	}
-	return d, nil
 }
 
-// alarmMember returns a member of d, or the zero value if it is absent.
-func alarmMember[T any](d alarmDefinition, name string) (value T) {
-	_ = json.Unmarshal(d[name], &value)
-	return value
-}
-
-func (d alarmDefinition) set(name string, value any) { d[name], _ = json.Marshal(value) } // the callers pass plain data
-
-func (d alarmDefinition) hasMath() bool { return d["Metrics"] != nil }
-
-// values returns the definition as the values of the alarm form.
-func (d alarmDefinition) values(a *api) map[string]string {
-	values := map[string]string{"TreatMissingData": "missing"}
-	for name, value := range d {
-		if values[name] = string(value); strings.HasPrefix(values[name], `"`) {
-			values[name] = alarmMember[string](d, name)
-		}
+// putAlarm saves an alarm. An error about a topic names only its ARN, so putAlarm looks for the field that has it.
+func (f *resourceForm) putAlarm(ctx context.Context, a *api, alarm awsObject) error {
+	if f.value("Metrics") != "" && alarm["Metrics"] != nil {
+		maps.DeleteFunc(alarm, func(member string, _ any) bool { return slices.Contains(singleMetricMembers, member) })
 	}
-	var lines []string
-	for _, dimension := range alarmMember[[]metricdata.Dimension](d, "Dimensions") {
-		lines = append(lines, dimension.Name+"="+dimension.Value)
-	}
-	values["Dimensions"] = strings.Join(lines, "\n")
+	err := a.cloudWatch(ctx, "PutMetricAlarm", alarm, nil)
+	words := strings.Fields(strings.ReplaceAll(fmt.Sprint(err)+" ", ". ", " "))
 	for _, name := range alarmActionMembers {
-		values[name] = strings.ReplaceAll(strings.Join(alarmMember[[]string](d, name), ", "), a.TopicARN(""), "")
-	}
-	return values
-}
-
-// normalized is like values, without the defaults that the API fills in.
-func (d alarmDefinition) normalized(a *api) map[string]string {
-	values, queries := d.values(a), alarmMember[[]map[string]any](d, "Metrics")
-	for _, q := range queries {
-		if q["ReturnData"] == true {
-			delete(q, "ReturnData")
-		}
-	}
-	values["Metrics"] = strings.ReplaceAll(fmt.Sprint(queries), "Dimensions:[] ", "")
-	values["Threshold"] = fmt.Sprint(alarmMember[float64](d, "Threshold"))
-	delete(values, "ActionsEnabled")
-	return values
-}
-
-// overlay writes the form's values for the given fields into d. An empty value removes the member.
-func (d alarmDefinition) overlay(a *api, f *resourceForm, fields map[string]string) (err error) {
-	for name, value := range fields {
-		switch {
-		case name == "Account":
-		case strings.TrimSpace(value) == "":
-			delete(d, name)
-		case slices.Contains([]string{"Period", "Threshold", "EvaluationPeriods", "DatapointsToAlarm"}, name):
-			var n json.Number
-			n, err = f.numberOf(name)
-			d.set(name, n)
-		case slices.Contains(alarmActionMembers, name):
-			d.set(name, a.topicARNsIn(value))
-		case name == "Dimensions":
-			err = d.setDimensions(f, value)
-		case name == "Metrics":
-			if d[name] = json.RawMessage(value); len(alarmMember[[]map[string]any](d, name)) == 0 {
-				err = f.reject(name, "the queries must be a JSON array of objects")
-			}
-		default:
-			d.set(name, value)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if fields["Metrics"] != "" {
-		for _, name := range singleMetricMembers {
-			delete(d, name)
-		}
-	}
-	return nil
-}
-
-func (d alarmDefinition) setDimensions(f *resourceForm, text string) error {
-	before, after := alarmMember[[]metricdata.Dimension](d, "Dimensions"), []metricdata.Dimension{}
-	for line := range strings.SplitSeq(text, "\n") {
-		// An untouched line is not parsed, because a name may contain "=" and a value may end in a space.
-		kept := slices.IndexFunc(before, func(old metricdata.Dimension) bool { return old.Name+"="+old.Value == line })
-		switch name, value, ok := strings.Cut(line, "="); {
-		case kept >= 0:
-			after = append(after, before[kept])
-		case ok:
-			after = append(after, metricdata.Dimension{Name: strings.TrimSpace(name), Value: strings.TrimSpace(value)})
-		case strings.TrimSpace(line) != "":
-			return f.reject("Dimensions", "write each dimension as NAME=VALUE on its own line")
-		}
-	}
-	d.set("Dimensions", after)
-	return nil
-}
-
-// topicARNsIn converts a list of topic names or ARNs, separated by commas or spaces.
-func (a *api) topicARNsIn(list string) []string {
-	topics := strings.Fields(strings.ReplaceAll(list, ",", " "))
-	for i, topic := range topics {
-		if !strings.HasPrefix(topic, "arn:") {
-			topics[i] = a.TopicARN(topic)
-		}
-	}
-	return topics
-}
-
-// put saves the alarm. An error about a topic names only its ARN, so put looks for the field that has it.
-func (d alarmDefinition) put(ctx context.Context, a *api, f *resourceForm) error {
-	err := a.cloudWatch(ctx, "PutMetricAlarm", d, nil)
-	if err == nil {
-		return nil
-	}
-	words := strings.Fields(strings.ReplaceAll(err.Error()+" ", ". ", " "))
-	for _, name := range alarmActionMembers {
-		if slices.ContainsFunc(alarmMember[[]string](d, name), func(arn string) bool { return slices.Contains(words, arn) }) {
+		if slices.ContainsFunc(memberAs[[]string](alarm[name]), func(arn string) bool { return slices.Contains(words, arn) }) {
 			return f.blame(name, err)
 		}
 	}
 	return err
+}
+
+// alarmIdentity returns an alarm's values without the defaults that the API fills in.
+func alarmIdentity(a *api, alarm awsObject, groups []fieldGroup) map[string]string {
+	values, queries := alarm.fieldValues(a, groups), memberAs[[]awsObject](alarm["Metrics"])
+	values["Unit"] = alarm.text("Unit")
+	for _, q := range queries {
+		if q["ReturnData"] == true {
+			delete(q, "ReturnData")
+		}
+		maps.DeleteFunc(values, func(name, _ string) bool { return slices.Contains(singleMetricMembers, name) })
+	}
+	values["Metrics"] = strings.ReplaceAll(fmt.Sprint(queries), "Dimensions:[] ", "")
+	return values
+}
+
+func dimensionLines(dimensions any) (lines []string) {
+	for _, dimension := range memberAs[[]metricdata.Dimension](dimensions) {
+		lines = append(lines, dimension.Name+"="+dimension.Value)
+	}
+	return lines
+}
+
+func parseDimensions(_ *api, text string, before any) (any, error) {
+	old, oldLines, dimensions := memberAs[[]any](before), dimensionLines(before), []any{}
+	for line := range strings.SplitSeq(text, "\n") {
+		// An untouched line is not parsed, because a name may contain "=" and a value may end in a space.
+		kept := slices.Index(oldLines, line)
+		switch name, value, ok := strings.Cut(line, "="); {
+		case kept >= 0:
+			dimensions = append(dimensions, old[kept])
+		case ok:
+			dimensions = append(dimensions, awsObject{"Name": strings.TrimSpace(name), "Value": strings.TrimSpace(value)})
+		case strings.TrimSpace(line) != "":
+			return nil, errors.New("write each dimension as NAME=VALUE on its own line")
+		}
+	}
+	return dimensions, nil
 }

@@ -39,10 +39,10 @@ func (v *request) graphOf(account, name string) (g alarmGraph) {
 	ctx, cancel := context.WithTimeout(v.httpRequest.Context(), metricPatience)
 	defer cancel()
 	a := v.api(account)
-	d, err := a.alarmDefinition(ctx, name)
+	d, err := describeAlarm(name)(ctx, a)
 	var data struct{ MetricDataResults []alarmSeries }
-	queries, title, period := d.queries()
-	from, to := graphRange(time.UnixMilli(v.session.NowMS), period, alarmMember[int](d, "EvaluationPeriods"))
+	queries, title, period := alarmQueries(d)
+	from, to := graphRange(time.UnixMilli(v.session.NowMS), period, memberAs[int](d["EvaluationPeriods"]))
 	if err == nil {
 		request := map[string]any{"MetricDataQueries": queries, "StartTime": from.Unix(), "EndTime": to.Unix(), "ScanBy": "TimestampAscending"}
 		err = a.cloudWatch(ctx, "GetMetricData", request, &data)
@@ -52,15 +52,15 @@ func (v *request) graphOf(account, name string) (g alarmGraph) {
 	}
 	if g.Problem = err; err == nil && len(data.MetricDataResults) > 0 {
 		g.Title, g.Period = title, age(period.Milliseconds())
-		g.draw(data.MetricDataResults[0], alarmMember[float64](d, "Threshold"), period, to)
+		g.draw(data.MetricDataResults[0], memberAs[float64](d["Threshold"]), period, to)
 	}
 	return g
 }
 
-// queries returns the alarm's series as a list of MetricDataQuery, with its description and period.
-func (d alarmDefinition) queries() (queries any, title string, period time.Duration) {
-	seconds := alarmMember[int](d, "Period")
-	title = alarmMember[string](d, "Statistic") + " of " + alarmMember[string](d, "MetricName")
+// alarmQueries returns the alarm's series as a list of MetricDataQuery, with its description and period.
+func alarmQueries(d awsObject) (queries any, title string, period time.Duration) {
+	seconds := memberAs[int](d["Period"])
+	title = d.text("Statistic") + " of " + d.text("MetricName")
 	stat := map[string]any{
 		"Metric": map[string]any{"Namespace": d["Namespace"], "MetricName": d["MetricName"], "Dimensions": d["Dimensions"]},
 		"Stat":   d["Statistic"], "Period": max(seconds, 60),
@@ -69,12 +69,12 @@ func (d alarmDefinition) queries() (queries any, title string, period time.Durat
 		stat["Unit"] = d["Unit"]
 	}
 	queries = []any{map[string]any{"Id": "m1", "MetricStat": stat}}
-	for _, q := range alarmMember[[]struct {
+	for _, q := range memberAs[[]struct {
 		ID, Expression, Label string
 		ReturnData            bool
 		Period                int
 		MetricStat            struct{ Period int }
-	}](d, "Metrics") {
+	}](d["Metrics"]) {
 		queries, seconds = d["Metrics"], max(seconds, q.Period, q.MetricStat.Period)
 		if q.ReturnData {
 			title = cmp.Or(q.Label, q.Expression, q.ID)

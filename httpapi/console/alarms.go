@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"net/http"
@@ -18,7 +17,7 @@ const alarmsEvery = 5 * time.Second
 func alarmPages() []page {
 	return slices.Concat(
 		[]page{{"GET /alarms", alarmsPage}, {"GET /alarm", alarmPage}},
-		withForm("/alarms/create", createAlarm), withForm("/alarm/edit", editAlarm), withForm("/alarm/{change}", changeAlarm),
+		withForm("/alarms/create", createAlarm), withForm("/alarm/edit", editAlarm), withChanges("/alarm", changeAlarm, toEnable, toDisable, toDelete),
 	)
 }
 
@@ -80,8 +79,7 @@ func alarmPage(v *request) error {
 		cloudwatchadmin.AlarmDetails
 		Row         alarmRow
 		MissingData string
-		Buttons     []action
-		Denied      error // why the first of the disabled buttons is disabled
+		Buttons     actionBar
 		Flow        *flowView
 		Graph       alarmGraph
 	}
@@ -95,8 +93,9 @@ func alarmPage(v *request) error {
 		return err
 	}
 	if !v.polled() {
-		page.Buttons, page.Graph = v.alarmButtons(page.Alarm), v.graphOf(page.Account, page.Name)
-		page.Denied = cmp.Or(page.Buttons[0].Denied, page.Buttons[1].Denied, page.Buttons[2].Denied)
+		toggle, _ := v.changeAlarmButton(page.Account, page.Name, toSwitch(page.ActionsEnabled))
+		deletion, _ := v.changeAlarmButton(page.Account, page.Name, toDelete)
+		page.Buttons, page.Graph = actionBar{v.editAlarmButton(page.Account, page.Name), toggle, deletion}, v.graphOf(page.Account, page.Name)
 	}
 	return v.render(view{
 		Template: "alarm.html", Title: bodies.Field(page.Name), Section: "alarms", Crumbs: []crumb{{"Alarms", "/alarms"}}, Data: page, Flow: page.Flow,

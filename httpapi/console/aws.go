@@ -3,6 +3,9 @@ package console
 import (
 	"errors"
 	"net/http"
+	"slices"
+
+	"github.com/aws/smithy-go"
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/httpapi/awsclient"
@@ -46,11 +49,12 @@ func (v *request) mayCall(action, account, name string) error {
 	return v.session.MayCall(action, account, name)
 }
 
-// action is a button that leads to a form.
-type action struct {
-	Label, Path string
-	Primary     bool
-	Danger      bool  // the change cannot be undone
-	Direct      bool  // the button submits the form at Path, which has no fields, without showing it
-	Denied      error // why the button is disabled
+// isMissing reports whether an API or an admin route did not find a resource.
+func isMissing(err error) bool {
+	return statusOf(err) == http.StatusNotFound || hasErrorCode(err, "ResourceNotFoundException")
+}
+
+func hasErrorCode(err error, codes ...string) bool {
+	failure, ok := errors.AsType[smithy.APIError](err)
+	return ok && slices.Contains(codes, failure.ErrorCode())
 }

@@ -19,13 +19,13 @@ const busesEvery = 5 * time.Second
 
 func busPages() []page {
 	return slices.Concat(
-		[]page{{"GET /buses", busesPage}, {"GET /bus", busPage}, {"GET /rule", withRule(rulePage)}},
+		[]page{{"GET /buses", busesPage}, {"GET /bus", busPage}, {"GET /rule", withNested(rulePage)}},
 		withForm("/buses/create", createBus), withForm("/bus/edit", editBus), withForm("/bus/delete", deleteBus),
 		withForm("/bus/match", busMatchPage), withForm("/bus/send", sendEvent),
-		withForm("/rules/create", createRule), withForm("/rule/edit", withRule(editRule)), withForm("/rule/delete", withRule(deleteRule)),
-		withForm("/rule/enable", switchRule("Enable")), withForm("/rule/disable", switchRule("Disable")),
-		withForm("/rule/targets/add", withRule(addTarget)), withForm("/rule/target/edit", withRule(editTarget)), withForm("/rule/target/remove", withRule(removeTarget)),
-		withForm("/rule/redrive", withRule(redriveRuleTarget)),
+		withForm("/rules/create", createRule), withForm("/rule/edit", withNested(editRule)), withForm("/rule/delete", withNested(deleteRule)),
+		withChanges("/rule", withNested(switchRule), toEnable, toDisable),
+		withForm("/rule/targets/add", withNested(addTarget)), withForm("/rule/target/edit", withNested(editTarget)), withForm("/rule/target/remove", withNested(removeTarget)),
+		withForm("/rule/redrive", withNested(redriveRuleTarget)),
 	)
 }
 
@@ -125,7 +125,7 @@ func busesPage(v *request) error {
 	if err := v.getOptional("/buses"+page.Query.With(), &page.BusList); err != nil {
 		return err
 	}
-	page.Create = busCreation.button(v)
+	page.Create = v.createBusButton()
 	unused := busRef{cmp.Or(page.Query["account"], page.OwnAccount), events.DefaultBus}
 	listed := slices.ContainsFunc(page.Items, func(b eventsadmin.Bus) bool { return unused == busRef{b.Account, b.Name} })
 	if !listed && page.Next == "" && page.Query["after"] == "" {

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"iter"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/httpapi/console/bodies"
 )
 
 // The kinds of fields.
@@ -34,9 +36,14 @@ type field struct {
 	Required          bool
 	Optional          bool // a number field may be empty
 	ReadOnly          bool
-	Parameter         bool // true if Name is not the name of an AWS attribute
+	Parameter         bool // true if Name is not an AWS attribute or member
 	// Aliases are the words, besides Name, by which the API's error messages refer to the field.
 	Aliases []string
+
+	// These say how the field is stored in an awsObject.
+	Member  string      // the member's path, if it is not Name
+	Type    *memberType // by default an integer for a number field, and otherwise a string
+	Cleared any         // replaces the outermost member if the field is emptied, for an action that keeps what is omitted
 }
 
 type choice struct{ Value, Label string }
@@ -46,6 +53,18 @@ type fieldGroup struct {
 	Fields []field
 	FIFO   bool // the group applies only to FIFO queues or topics
 	Folded bool // the group is collapsed unless a field has a non-default value
+}
+
+func fieldsOf(groups []fieldGroup) iter.Seq[*field] {
+	return func(yield func(*field) bool) {
+		for _, group := range groups {
+			for i := range group.Fields {
+				if !yield(&group.Fields[i]) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // resourceForm creates or edits a resource. Without fields, it asks for confirmation. It is the template data for
@@ -68,20 +87,33 @@ type resourceForm struct {
 	Invalid string   // name of the field that Problem is about, if known
 	Applied []string // changes that succeeded before Problem occurred
 
-	frame view
+	frame     view
+	creates   bool                          // the initial values are proposals, not a stored definition
+	suggester func(*request, *resourceForm) // adds suggestions before the form is shown
+}
+
+// formBehind returns the form that a button opens. parents are the breadcrumbs, and Cancel leads to the last of them.
+func formBehind(button action, title, account string, parents []crumb) *resourceForm {
+	f := &resourceForm{
+		Title: title, Submit: strings.TrimSuffix(button.Label, "…"), Cancel: parents[len(parents)-1].Path,
+		Account: account, Danger: button.Danger, Denied: button.Denied,
+		frame: view{Title: bodies.Field(title), Section: strings.TrimPrefix(parents[0].Path, "/"), Crumbs: parents},
+	}
+	if f.Submit == "Edit" {
+		f.Submit = "Save"
+	}
+	return f
 }
 
 // load fills the form with the current values, and then with what was submitted.
 func (f *resourceForm) load(v *request, current map[string]string) {
 	f.Values, f.Original = map[string]string{}, map[string]string{}
 	posted := v.httpRequest.PostForm
-	for _, group := range f.Groups {
-		for _, field := range group.Fields {
-			value := field.shown(cmp.Or(current[field.Name], field.Default))
-			f.Values[field.Name], f.Original[field.Name] = value, value
-			if original := "original." + field.Name; posted.Has(original) {
-				f.Values[field.Name], f.Original[field.Name] = typedText(posted.Get(field.Name)), typedText(posted.Get(original))
-			}
+	for field := range fieldsOf(f.Groups) {
+		value := field.shown(cmp.Or(current[field.Name], field.Default))
+		f.Values[field.Name], f.Original[field.Name] = value, value
+		if original := "original." + field.Name; posted.Has(original) {
+			f.Values[field.Name], f.Original[field.Name] = typedText(posted.Get(field.Name)), typedText(posted.Get(original))
 		}
 	}
 	for name, value := range f.Hidden {
@@ -122,18 +154,15 @@ func (f *resourceForm) changed(name string) bool {
 	return f.value(name) != strings.TrimSpace(f.Original[name])
 }
 
-// changedAttributes returns the AWS attributes that differ from their original values.
-func (f *resourceForm) changedAttributes(fifo bool) map[string]string {
-	attributes := map[string]string{}
-	for _, group := range f.Groups {
-		for _, field := range group.Fields {
-			value := field.stored(f.Values[field.Name])
-			if !field.Parameter && (fifo || !group.FIFO) && value != field.stored(f.Original[field.Name]) {
-				attributes[field.Name] = value
-			}
+// differences returns the stored form of each attribute or member whose value differs from the one in other.
+func (f *resourceForm) differences(groups []fieldGroup, other map[string]string) map[string]string {
+	changes := map[string]string{}
+	for field := range fieldsOf(groups) {
+		if value := field.stored(f.Values[field.Name]); !field.Parameter && value != field.stored(other[field.Name]) {
+			changes[field.Name] = value
 		}
 	}
-	return attributes
+	return changes
 }
 
 // applied records an attribute that SNS has accepted. SNS sets one per request, so a later one may still be rejected.
@@ -175,7 +204,9 @@ func (f *resourceForm) serve(v *request, save func(*api) (string, error)) error 
 		f.Problem, f.frame.Status = problem, problem.Status
 		f.Invalid = cmp.Or(f.Invalid, f.mentionedField(problem))
 	}
-	f.suggestQueues(v)
+	if f.suggestQueues(v); f.suggester != nil {
+		f.suggester(v, f)
+	}
 	f.frame.Template, f.frame.Data = "form.html", f
 	return v.render(f.frame)
 }
@@ -192,10 +223,17 @@ func (f *resourceForm) submit(v *request, save func(*api) (string, error)) (stri
 	return next, nil
 }
 
+// suggest sets the suggestions of the named fields. The groups must not be shared between requests.
+func (f *resourceForm) suggest(values []string, names ...string) {
+	for field := range fieldsOf(f.Groups) {
+		if slices.Contains(names, field.Name) {
+			field.Suggestions = slices.Compact(slices.Sorted(slices.Values(values)))
+		}
+	}
+}
+
 func (f *resourceForm) suggestQueues(v *request) {
-	wanted := slices.ContainsFunc(f.Groups, func(group fieldGroup) bool {
-		return slices.ContainsFunc(group.Fields, func(field field) bool { return field.Kind == queueField })
-	})
+	wanted := slices.ContainsFunc(slices.Collect(fieldsOf(f.Groups)), func(field *field) bool { return field.Kind == queueField })
 	route := "/queues" + viewQuery{"account": f.Account}.With("limit", queuesPerPage)
 	if wanted && v.may(http.MethodGet, route) == nil {
 		_ = v.get(route, &f.Queues) // the form works without suggestions

@@ -2,12 +2,8 @@ package console
 
 import (
 	"cmp"
-	"maps"
-	"net/http"
-	"slices"
 
 	"holdfast.internal/httpapi/console/bodies"
-	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchadmin"
 	"holdfast.internal/trouble"
 )
@@ -22,7 +18,7 @@ func alarmMetricGroup() fieldGroup {
 			{"Maximum", "Maximum"}, {"Sum", "Sum"}, {"Average", "Average"}, {"Minimum", "Minimum"}, {"SampleCount", "Sample count"},
 		}},
 		{Name: "Period", Label: "Period (seconds)", Kind: numberField, Default: "60", Min: 10, Max: secondsPerDay, Help: "The time that one datapoint covers: a multiple of 60."},
-		{Name: "Dimensions", Label: "Dimensions", Kind: linesField, Help: "One NAME=VALUE per line, for example QueueName=orders."},
+		{Name: "Dimensions", Label: "Dimensions", Kind: linesField, Type: dimensionsMember, Help: "One NAME=VALUE per line, for example QueueName=orders."},
 	}}
 }
 
@@ -30,6 +26,7 @@ func alarmMetricGroup() fieldGroup {
 func alarmGroups(math bool) []fieldGroup {
 	queries := field{
 		Name: "Metrics", Label: "Queries", Kind: documentField, Aliases: []string{"expression", "expressions", "query", "id"},
+		Type: jsonMember[[]awsObject]("the queries must be a JSON array of objects"),
 		Help: "A JSON array of MetricDataQuery objects, exactly one of which returns data.",
 	}
 	groups := []fieldGroup{{Legend: "Metric math", Fields: []field{queries}}}
@@ -45,7 +42,7 @@ func alarmGroups(math bool) []fieldGroup {
 			{"LessThanThreshold", "below the threshold"},
 			{"LessThanOrEqualToThreshold", "at most the threshold"},
 		}},
-		{Name: "Threshold", Label: "Threshold", Required: true},
+		{Name: "Threshold", Label: "Threshold", Required: true, Type: jsonMember[float64]("enter a number, such as 5 or 0.5")},
 		{Name: "TreatMissingData", Label: "Missing data", Kind: choiceField, Default: "missing", Help: "What happens when there are no datapoints.", Choices: []choice{
 			{"missing", "Change to INSUFFICIENT_DATA"},
 			{"ignore", "Keep the current state"},
@@ -58,9 +55,9 @@ func alarmGroups(math bool) []fieldGroup {
 			Help: "How many of those must breach. If empty, all must.",
 		},
 	}}, fieldGroup{Legend: "Actions", Fields: []field{
-		{Name: "AlarmActions", Label: "Topics to notify on ALARM", Help: "Optional. Up to 5 names, separated by commas."},
-		{Name: "OKActions", Label: "Topics to notify on OK"},
-		{Name: "InsufficientDataActions", Label: "Topics to notify on INSUFFICIENT_DATA"},
+		{Name: "AlarmActions", Label: "Topics to notify on ALARM", Type: topicsMember, Help: "Optional. Up to 5 names, separated by commas."},
+		{Name: "OKActions", Label: "Topics to notify on OK", Type: topicsMember},
+		{Name: "InsufficientDataActions", Label: "Topics to notify on INSUFFICIENT_DATA", Type: topicsMember},
 	}})
 }
 
@@ -82,120 +79,88 @@ func (v *request) createAlarmButton(query viewQuery) action {
 
 func createAlarm(v *request) error {
 	query := v.viewQuery("account", "queue", "topic")
-	button, details := v.createAlarmButton(query), []field{{Name: "AlarmName", Label: "Name", Required: true, Aliases: []string{"alarmNames"}}}
-	f := &resourceForm{
-		Title: button.Label, Submit: button.Label, Cancel: "/alarms", Denied: button.Denied,
-		Groups: append([]fieldGroup{{Legend: "Details", Fields: slices.Concat(details, v.accountFields(), []field{alarmDescriptionField})}}, alarmGroups(false)...),
-		frame:  view{Title: button.Label, Section: "alarms", Crumbs: []crumb{{"Alarms", "/alarms"}}},
-	}
-	account := cmp.Or(query["account"], v.session.Caller.Account)
-	start := map[string]string{}
+	f := formBehind(v.createAlarmButton(query), "Create alarm", "", []crumb{{"Alarms", "/alarms"}})
+	var start map[string]string
 	if queue, topic := query["queue"], query["topic"]; queue != "" {
 		start = map[string]string{"Namespace": "AWS/SQS", "MetricName": "ApproximateNumberOfMessagesVisible", "Dimensions": "QueueName=" + queue}
-		f.Cancel = pathOf("queues", account, queue)
+		f.Cancel = pathOf("queues", v.listedAccount(), queue)
 	} else if topic != "" {
 		start = map[string]string{"Namespace": "AWS/SNS", "MetricName": "NumberOfNotificationsFailed", "Dimensions": "TopicName=" + topic, "Statistic": "Sum"}
-		f.Cancel = pathOf("topics", account, topic)
+		f.Cancel = pathOf("topics", v.listedAccount(), topic)
 	}
-	start["Account"] = account
-	f.load(v, start)
-	f.Account = cmp.Or(f.value("Account"), v.session.Caller.Account)
-	v.suggestForAlarm(f)
-	return f.serve(v, func(a *api) (string, error) {
-		if !arns.IsAccountID(f.Account) {
-			return "", f.reject("Account", "the account ID must have 12 digits")
-		}
-		ctx, name, wanted := v.httpRequest.Context(), f.value("AlarmName"), alarmDefinition{}
-		if err := wanted.overlay(a, f, f.differences(nil)); err != nil {
+	details := fieldGroup{Legend: "Details", Fields: []field{
+		{Name: "AlarmName", Label: "Name", Required: true, Aliases: []string{"alarmNames"}}, alarmDescriptionField,
+	}}
+	f.loadCreation(v, append([]fieldGroup{details}, alarmGroups(false)...), start)
+	f.suggester = (*request).suggestForAlarm
+	return f.serveCreation(v, func(a *api) (string, error) {
+		name, alarm := f.value("AlarmName"), awsObject{}
+		if err := f.overlay(a, alarm, f.Groups); err != nil {
 			return "", err
 		}
-		done := donePath("alarm", "created", alarmSubject(f.Account, name))
-		switch existing, err := a.alarmDefinition(ctx, name); {
-		case statusOf(err) == http.StatusNotFound:
-			return done, wanted.put(ctx, a, f)
-		case err != nil:
-			return "", err
-		case !maps.Equal(existing.normalized(a), wanted.normalized(a)): // a double click finds the same alarm
-			return "", f.blame("AlarmName", refusef(http.StatusConflict, "an alarm named %s already exists", name))
-		}
-		return done, nil
+		return donePath("alarm", "created", alarmSubject(f.Account, name)), f.putNew(v.httpRequest.Context(), a, alarm, newObject{
+			read: describeAlarm(name), write: f.putAlarm, identity: func(alarm awsObject) any { return alarmIdentity(a, alarm, f.Groups) },
+			field: "AlarmName", taken: "an alarm named " + name + " already exists",
+		})
 	})
 }
 
-func alarmForm(title, account, name string) *resourceForm {
-	shown := bodies.Field(name)
-	return &resourceForm{
-		Title: title + " " + name, Submit: title, Cancel: alarmPath(account, name), Account: account,
-		frame: view{Title: title + " · " + shown, Section: "alarms", Crumbs: []crumb{{"Alarms", "/alarms"}, {shown, alarmPath(account, name)}}},
-	}
+func alarmCrumbs(account, name string) []crumb {
+	return []crumb{{"Alarms", "/alarms"}, {bodies.Field(name), alarmPath(account, name)}}
+}
+
+func (v *request) editAlarmButton(account, name string) action {
+	return action{Label: "Edit", Path: "/alarm/edit" + viewQuery{"account": account, "name": name}.With(), Denied: v.mayPutAlarm(account, name)}
 }
 
 func editAlarm(v *request) error {
-	ctx, account, name := v.httpRequest.Context(), v.httpRequest.FormValue("account"), v.httpRequest.FormValue("name")
-	f := alarmForm("Edit alarm", account, name)
-	f.Submit, f.Denied = "Save", v.mayPutAlarm(account, name)
-	var current map[string]string // not read on POST: the form has all values, and a failed read would lose them
-	math := !v.posted("Namespace")
-	if v.httpRequest.Method != http.MethodPost {
-		a := v.api(account)
-		d, err := a.alarmDefinition(ctx, name)
-		if err != nil {
-			return err
-		}
-		current, math = d.values(a), d.hasMath()
-	}
-	f.Groups = append(alarmGroups(math), fieldGroup{Legend: "Details", Fields: []field{alarmDescriptionField}})
-	f.load(v, current)
-	v.suggestForAlarm(f)
-	return f.serve(v, func(a *api) (string, error) {
-		d, err := a.alarmDefinition(ctx, name)
-		changes := f.changedFields()
-		if err != nil || len(changes) == 0 {
-			return donePath("alarm", "unchanged", alarmSubject(account, name)), err
-		}
-		if math && changes["Metrics"] == "" && f.changed("Metrics") {
-			return "", f.reject("Metrics", "an alarm on metric math needs queries")
-		}
-		if err := d.overlay(a, f, changes); err != nil {
-			return "", err
-		}
-		return donePath("alarm", "updated", alarmSubject(account, name)), d.put(ctx, a, f)
+	account, name := v.httpRequest.FormValue("account"), v.httpRequest.FormValue("name")
+	f, math := formBehind(v.editAlarmButton(account, name), "Edit alarm "+name, account, alarmCrumbs(account, name)), false
+	f.suggester = (*request).suggestForAlarm
+	return f.serveEdit(v, objectEdit{
+		noun: "alarm", next: alarmSubject(account, name), read: describeAlarm(name), write: f.putAlarm,
+		values: func(a *api, alarm awsObject) map[string]string {
+			// A submission has no definition yet, but has the fields that its page had.
+			math = alarm["Metrics"] != nil || alarm == nil && !v.httpRequest.PostForm.Has("original.Namespace")
+			f.Groups = append(alarmGroups(math), fieldGroup{Legend: "Details", Fields: []field{alarmDescriptionField}})
+			return alarm.fieldValues(a, f.Groups)
+		},
+		change: func(a *api, alarm awsObject) error {
+			if math && f.value("Metrics") == "" && f.changed("Metrics") {
+				return f.reject("Metrics", "an alarm on metric math needs queries")
+			}
+			return f.overlay(a, alarm, f.Groups)
+		},
 	})
 }
 
-// alarmButtons returns the buttons of an alarm's page.
-func (v *request) alarmButtons(a cloudwatchadmin.Alarm) []action {
-	query, verb, change := viewQuery{"account": a.Account, "name": a.Name}.With(), "Enable", "/alarm/enable"
-	if a.ActionsEnabled {
-		verb, change = "Disable", "/alarm/disable"
+func (v *request) changeAlarmButton(account, name string, change stateChange) (button action, call string) {
+	call, suffix := change.verb()+"AlarmActions", " actions"
+	if change == toDelete {
+		call, suffix = "DeleteAlarms", ""
 	}
-	return []action{
-		{Label: "Edit", Path: "/alarm/edit" + query, Denied: v.mayPutAlarm(a.Account, a.Name)},
-		{Label: verb + " actions", Path: change + query, Direct: true, Denied: v.mayCall("cloudwatch:"+verb+"AlarmActions", a.Account, a.Name)},
-		{Label: "Delete…", Path: "/alarm/delete" + query, Danger: true, Denied: v.mayCall("cloudwatch:DeleteAlarms", a.Account, a.Name)},
-	}
+	button = change.button("/alarm", viewQuery{"account": account, "name": name}.With(), v.mayCall("cloudwatch:"+call, account, name))
+	button.Label += suffix
+	return button, call
 }
 
 // changeAlarm deletes an alarm, or enables or disables its actions.
 func changeAlarm(v *request) error {
-	change, err := v.stateChange()
-	if err != nil {
-		return err
-	}
-	account, name := v.httpRequest.FormValue("account"), v.httpRequest.FormValue("name")
+	change, account, name := v.stateChange(), v.httpRequest.FormValue("account"), v.httpRequest.FormValue("name")
 	// The API ignores unknown names, so only this read can tell that there is no such alarm.
-	if err := v.get(alarmPath(account, name), nil); err != nil && (!change.danger || !v.isGone(err)) {
+	if err := v.get(alarmPath(account, name), nil); v.blocksForm(err) || err != nil && change != toDelete {
 		return err
 	}
-	f, call := alarmForm(change.verb+" actions of alarm", account, name), change.verb+"AlarmActions"
-	f.Submit, f.Intro = change.verb+" actions", "While its actions are disabled, an alarm still changes state but notifies no topic."
-	done := donePath("alarm actions", change.done, alarmSubject(account, name))
-	if change.danger {
-		f, call, done = alarmForm("Delete alarm", account, name), "DeleteAlarms", donePath("alarm", change.done, alarmSubject(account, ""))
-		f.Danger, f.Intro = true, "The alarm is deleted with its tags, and sends no more notifications. Its metric and topics are kept. This cannot be undone."
+	button, call := v.changeAlarmButton(account, name, change)
+	title, done := button.Label+" of alarm ", donePath("alarm actions", change.done(), alarmSubject(account, name))
+	intro := "While its actions are disabled, an alarm still changes state but notifies no topic."
+	if change == toDelete {
+		title, done = "Delete alarm ", donePath("alarm", change.done(), alarmSubject(account, ""))
+		intro = "The alarm is deleted with its tags, and sends no more notifications. Its metric and topics are kept. This cannot be undone."
 	}
-	f.Denied = v.mayCall("cloudwatch:"+call, account, name)
+	f := formBehind(button, title+name, account, alarmCrumbs(account, name))
+	f.Intro = intro
 	return f.serve(v, func(a *api) (string, error) {
-		return done, a.cloudWatch(v.httpRequest.Context(), call, map[string]any{"AlarmNames": []string{name}}, nil)
+		return done, a.cloudWatch(v.httpRequest.Context(), call, awsObject{"AlarmNames": []string{name}}, nil)
 	})
 }

@@ -1,19 +1,34 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchadmin"
 	"holdfast.internal/internal/trouble/flow"
+	"holdfast.internal/sns"
 	"holdfast.internal/trouble"
 )
 
-// What donePage can report. Like savedPage, it displays no free text from its URL.
+// What donePage can report. It displays no free text from its URL, which anyone can craft.
 var (
-	doneNouns = []string{"bus", "rule", "target", "event", "schedule", "schedule group", "alarm", "alarm actions", "mapping", "function", "topic", "subscription", "redrive"}
-	doneVerbs = []string{"created", "updated", "enabled", "disabled", "deleted", "sent", "started", "added", "removed", "unchanged"}
+	doneNouns = []string{
+		"queue", "topic", "subscription", "bus", "rule", "target", "event", "schedule", "schedule group", "alarm", "alarm actions", "mapping", "function", "redrive",
+	}
+	doneVerbs = []string{"created", "pending", "updated", "enabled", "disabled", "deleted", "sent", "started", "added", "removed", "unchanged"}
 )
+
+// doneDetails has the texts that name a queue or topic, and the buttons that lead on to a page below it.
+var doneDetails = map[string]struct{ text, label, page string }{
+	"queue created":        {"Created the queue NAME.", "Send message", "/send"},
+	"queue updated":        {text: "Saved the changes to the queue NAME."},
+	"topic created":        {"Created the topic NAME.", "Create subscription", "/subscribe"},
+	"topic updated":        {text: "Saved the changes to the topic NAME."},
+	"subscription created": {"Subscribed the endpoint to NAME.", "Publish message", "/publish"},
+	"subscription pending": {text: "Subscribed the endpoint to NAME. Delivery starts after the endpoint confirms the subscription."},
+	"subscription updated": {text: "Saved the changes to the subscription."},
+}
 
 // resourceKinds describes the types of resources that have pages.
 var resourceKinds = map[trouble.SubjectType]struct{ noun, plural, section string }{
@@ -36,22 +51,59 @@ func donePath(noun, verb string, next trouble.Subject) string {
 // donePage confirms a change. It reads no state, because the serving node may not have applied the change yet.
 func donePage(v *request) error {
 	query := v.httpRequest.URL.Query()
-	noun, verb := query.Get("noun"), query.Get("verb")
 	next := trouble.Subject{Type: trouble.SubjectType(query.Get("type")), Account: query.Get("account"), Name: query.Get("name")}
+	return v.renderDone(query.Get("noun"), query.Get("verb"), next)
+}
+
+// savedPage is donePage under the URLs below a queue or topic, to which nodes of earlier releases redirect.
+func savedPage(of trouble.SubjectType) func(*request) error {
+	return func(v *request) error {
+		r := v.httpRequest
+		noun, verb, both := strings.Cut(r.FormValue("what"), "-")
+		if !both {
+			noun, verb = resourceKinds[of].noun, noun
+		}
+		next := trouble.Subject{Type: of, Account: r.PathValue("account"), Name: r.PathValue("name")}
+		if !isQueueOrTopic(next) {
+			return errNoPage
+		}
+		return v.renderDone(noun, verb, next)
+	}
+}
+
+// isQueueOrTopic reports whether s could name a queue or topic. Every queue name is a valid topic name.
+func isQueueOrTopic(s trouble.Subject) bool {
+	return (s.Type == trouble.QueueSubject || s.Type == trouble.TopicSubject) && isDigits(s.Account) && sns.ValidateTopicName(s.Name, sns.IsFIFO(s.Name)) == nil
+}
+
+func (v *request) renderDone(noun, verb string, next trouble.Subject) error {
 	kind, known := resourceKinds[next.Type]
 	if !known || !slices.Contains(doneNouns, noun) || !slices.Contains(doneVerbs, verb) {
 		return errNoPage
 	}
-	page := struct {
-		Title string
-		Next  action
-		Step  *action // what remains to be done before the resource is useful
-	}{Title: strings.ToUpper(noun[:1]) + noun[1:] + " " + verb, Next: action{Label: "View " + kind.noun, Path: subjectPath(next), Primary: true}}
-	if next.Name == "" {
-		page.Next.Label, page.Next.Path = "View "+kind.plural, pathOf(kind.section)
+	title, link := capitalized(noun)+" "+verb, action{Label: "View " + kind.noun, Path: subjectPath(next), Primary: true}
+	frame := view{Template: "done.html", Title: title, Section: kind.section}
+	text, buttons := title+".", actionBar{link}
+	switch details := doneDetails[noun+" "+verb]; {
+	case next.Name == "":
+		buttons[0].Label, buttons[0].Path = "View "+kind.plural, pathOf(kind.section)
+	case noun == "rule" && verb == "created": // a rule is useless without a target
+		link.Primary = false
+		buttons = actionBar{v.addTargetButton(ruleRef{nestedRefOf(next)}), link}
+	case isQueueOrTopic(next):
+		text = cmp.Or(strings.Replace(details.text, "NAME", next.Name, 1), text)
+		frame.Crumbs = []crumb{{capitalized(kind.section), pathOf(kind.section)}, {next.Name, link.Path}}
+		if details.label != "" {
+			buttons = append(buttons, action{Label: details.label, Path: link.Path + details.page})
+		}
 	}
-	if noun == "rule" && verb == "created" {
-		page.Step, page.Next.Primary = new(v.addTargetButton(ruleRef{nestedRefOf(next)})), false
+	if verb == "unchanged" {
+		text = "No value changed, so nothing was saved."
 	}
-	return v.render(view{Template: "done.html", Title: page.Title, Section: kind.section, Data: page})
+	frame.Data = struct {
+		Title, Text string
+		Changed     bool
+		Actions     actionBar
+	}{title, text, verb != "unchanged", buttons}
+	return v.render(frame)
 }

@@ -28,13 +28,11 @@ func (f *resourceForm) mentionedField(problem *admin.RouteError) (name string) {
 		return ""
 	}
 	first := []int{len(problem.Text), 0}
-	for _, group := range f.Groups {
-		for _, field := range group.Fields {
-			for _, word := range append([]string{field.Name}, field.Aliases...) {
-				at := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(word) + `\b`).FindStringIndex(problem.Text)
-				if at != nil && !field.ReadOnly && (at[0] < first[0] || at[0] == first[0] && at[1] > first[1]) {
-					name, first = field.Name, at
-				}
+	for field := range fieldsOf(f.Groups) {
+		for _, word := range append([]string{field.Name}, field.Aliases...) {
+			at := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(word) + `\b`).FindStringIndex(problem.Text)
+			if at != nil && !field.ReadOnly && (at[0] < first[0] || at[0] == first[0] && at[1] > first[1]) {
+				name, first = field.Name, at
 			}
 		}
 	}

@@ -18,15 +18,11 @@ func (v *request) addFunctionButton(name string) action {
 }
 
 func addFunction(v *request) error {
-	button := v.addFunctionButton("")
-	f := &resourceForm{
-		Title: button.Label, Submit: button.Label, Cancel: "/functions", Denied: button.Denied,
-		Intro: "Holdfast does not run code. A function is a name for an HTTP endpoint that you run. Mappings, rules, schedules and topics invoke it by that name.",
-		Groups: []fieldGroup{{Legend: "Details", Fields: []field{
-			{Name: "Name", Label: "Name", Required: true, Aliases: []string{"named"}, Help: "Up to 64 letters, digits, hyphens and underscores."}, functionURLField,
-		}}},
-		frame: view{Title: button.Label, Section: "functions", Crumbs: []crumb{{"Functions", "/functions"}}},
-	}
+	f := formBehind(v.addFunctionButton(""), "Add function", "", []crumb{{"Functions", "/functions"}})
+	f.Intro = "Holdfast does not run code. A function is a name for an HTTP endpoint that you run. Mappings, rules, schedules and topics invoke it by that name."
+	f.Groups = []fieldGroup{{Legend: "Details", Fields: []field{
+		{Name: "Name", Label: "Name", Required: true, Aliases: []string{"named"}, Help: "Up to 64 letters, digits, hyphens and underscores."}, functionURLField,
+	}}}
 	f.load(v, map[string]string{"Name": v.httpRequest.URL.Query().Get("name")})
 	return f.serve(v, func(*api) (string, error) {
 		name := f.value("Name")
@@ -38,24 +34,30 @@ func addFunction(v *request) error {
 	})
 }
 
-// functionForm returns a form for a configured function. A submission is left to the route, whatever this node has read.
-func (v *request) functionForm(title, method string) (*resourceForm, functionRow, error) {
+// configuredFunction reads the function that a form is about. A submission is left to the route, whatever this node has read.
+func (v *request) configuredFunction() (functionRow, error) {
 	row, _, err := v.function()
-	if err == nil && !row.HasOwnEntry() && v.httpRequest.Method != http.MethodPost {
-		err = refusef(http.StatusNotFound, "the function is not configured")
+	if missing := refusef(http.StatusNotFound, "the function is not configured"); err == nil && !row.HasOwnEntry() && v.blocksForm(missing) {
+		err = missing
 	}
-	return &resourceForm{
-		Title: title + " " + row.Name, Submit: title, Cancel: row.Path(), Denied: v.may(method, pathOf("functions", row.Name)),
-		frame: view{Title: title + " · " + row.Name, Section: "functions", Crumbs: []crumb{{"Functions", "/functions"}, {row.Name, row.Path()}}},
-	}, row, err
+	return row, err
+}
+
+func (f functionRow) crumbs() []crumb {
+	return []crumb{{"Functions", "/functions"}, {f.Name, f.Path()}}
+}
+
+func (v *request) editFunctionButton(name string) action {
+	return action{Label: "Edit", Path: "/function/edit" + viewQuery{"name": name}.With(), Denied: v.may(http.MethodPut, pathOf("functions", name))}
 }
 
 func editFunction(v *request) error {
-	f, row, err := v.functionForm("Edit function", http.MethodPut)
+	row, err := v.configuredFunction()
 	if err != nil {
 		return err
 	}
-	f.Submit, f.Groups = "Save", []fieldGroup{{Legend: "Details", Fields: []field{functionURLField}}}
+	f := formBehind(v.editFunctionButton(row.Name), "Edit function "+row.Name, "", row.crumbs())
+	f.Groups = []fieldGroup{{Legend: "Details", Fields: []field{functionURLField}}}
 	f.Intro = "The new URL applies from the next invocation."
 	current := map[string]string{}
 	if row.HasOwnEntry() {
@@ -73,12 +75,18 @@ func editFunction(v *request) error {
 	})
 }
 
+func (v *request) removeFunctionButton(name string) action {
+	path := "/function/delete" + viewQuery{"name": name}.With()
+	return action{Label: "Remove…", Path: path, Danger: true, Denied: v.may(http.MethodDelete, pathOf("functions", name))}
+}
+
 func removeFunction(v *request) error {
-	f, row, err := v.functionForm("Remove function", http.MethodDelete)
+	row, err := v.configuredFunction()
 	if err != nil {
 		return err
 	}
-	f.Danger, f.Intro = true, "Holdfast forgets the function's URL, including any password. "
+	f := formBehind(v.removeFunctionButton(row.Name), "Remove function "+row.Name, "", row.crumbs())
+	f.Intro = "Holdfast forgets the function's URL, including any password. "
 	if n := len(row.Mappings); n > 0 {
 		f.Intro += "This stalls " + plural(n, "event source mapping") + ", whose messages stay queued until they expire. "
 	}

@@ -13,6 +13,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
 )
 
 var queueGroups = []fieldGroup{
@@ -69,20 +70,13 @@ var contentBasedField = field{
 	Name: "ContentBasedDeduplication", Label: "Content-based deduplication", Kind: checkboxField, Help: "Uses a hash of the body as the deduplication ID.",
 }
 
-// editGroups leaves out the groups that do not apply, and offers to remove a KMS key if there is one.
-func editGroups(groups []fieldGroup, fifo bool, attributes map[string]string) []fieldGroup {
-	groups = slices.DeleteFunc(slices.Clone(groups), func(g fieldGroup) bool { return g.FIFO && !fifo })
-	if attributes["KmsMasterKeyId"] != "" {
-		groups = append(groups, fieldGroup{Legend: "Encryption", Fields: []field{
-			{Name: "KmsMasterKeyId", Label: "KMS key", Help: "Holdfast does not use KMS. Clear this field to remove the key."},
-		}})
-	}
-	return groups
+func queueSubject(account, name string) trouble.Subject {
+	return trouble.Subject{Type: trouble.QueueSubject, Account: account, Name: name}
 }
 
 func createQueue(v *request) error {
 	f := queueCreation.form(v, queueGroups)
-	return f.serve(v, func(a *api) (string, error) {
+	return f.serveCreation(v, func(a *api) (string, error) {
 		name, fifo, err := queueCreation.check(v, f)
 		if err != nil {
 			return "", err
@@ -92,7 +86,7 @@ func createQueue(v *request) error {
 			attributes["FifoQueue"] = "true"
 		}
 		_, err = a.SQS.CreateQueue(v.httpRequest.Context(), &awssqs.CreateQueueInput{QueueName: &name, Attributes: attributes})
-		return savedPath(queueRef{f.Account, name}.Path(), "queue-created"), err
+		return donePath("queue", "created", queueSubject(f.Account, name)), err
 	})
 }
 
@@ -107,10 +101,8 @@ func editQueue(v *request) error {
 		return err
 	}
 	fifo, incarnation := sqs.IsFIFO(q.Name), strconv.FormatUint(queue.Incarnation, 10)
-	f := &resourceForm{
-		Title: "Edit queue " + q.Name, Submit: "Save", Cancel: q.Path(), Account: q.Account, Denied: v.editQueueButton(q).Denied,
-		Groups: editGroups(queueGroups, fifo, queue.Attributes), Hidden: map[string]string{"incarnation": incarnation}, frame: q.subview("", "Edit", nil),
-	}
+	f := formBehind(v.editQueueButton(q), "Edit queue "+q.Name, q.Account, []crumb{{"Queues", "/queues"}, {q.Name, q.Path()}})
+	f.Groups, f.Hidden, f.frame.SearchIn = groupsFor(queueGroups, fifo, queue.Attributes), map[string]string{"incarnation": incarnation}, q.String()
 	current := maps.Clone(queue.Attributes)
 	current["PausedUntil"] = pauseEnd(current["PausedUntil"])
 	var redrive struct{ MaxReceiveCount json.Number }
@@ -131,15 +123,15 @@ func editQueue(v *request) error {
 		}
 		attributes := changedQueueAttributes(a, f, fifo)
 		if len(attributes) == 0 {
-			return savedPath(q.Path(), "unchanged"), nil
+			return donePath("queue", "unchanged", queueSubject(q.Account, q.Name)), nil
 		}
 		_, err := a.SQS.SetQueueAttributes(v.httpRequest.Context(), &awssqs.SetQueueAttributesInput{QueueUrl: &q.Name, Attributes: attributes})
-		return savedPath(q.Path(), "queue-updated"), err
+		return donePath("queue", "updated", queueSubject(q.Account, q.Name)), err
 	})
 }
 
 func changedQueueAttributes(a *api, f *resourceForm, fifo bool) map[string]string {
-	attributes := f.changedAttributes(fifo)
+	attributes := f.differences(groupsFor(f.Groups, fifo, nil), f.Original)
 	if value, changed := attributes["PausedUntil"]; changed && value == "" {
 		attributes["PausedUntil"] = "0"
 	}

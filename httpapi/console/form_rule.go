@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -53,24 +52,18 @@ func createRule(v *request) error {
 	}
 	f := formBehind(v.createRuleButton(b), "Create rule on "+b.Name, b.Account, b.crumbs())
 	f.Intro = "A rule selects events. In the next step, you add the targets that receive them."
-	f.Groups = ruleGroups(b.Name, eventsNameField(64), eventsDescriptionField, initialStateField)
+	f.Groups, f.creates = ruleGroups(b.Name, eventsNameField(64), eventsDescriptionField, initialStateField), true
 	f.load(v, nil)
 	return f.serve(v, func(a *api) (string, error) {
 		ctx, r := v.httpRequest.Context(), ruleRef{nestedRef{b.Account, b.Name, f.value("Name")}}
 		rule := r.key()
-		rule["State"] = initialStateField.Default
-		if err := f.overlayOn(rule, f.Groups); err != nil {
+		if err := f.overlay(a, rule, f.Groups); err != nil {
 			return "", err
 		}
-		switch existing, err := r.describe(ctx, a); { // PutRule would replace an existing rule
-		case isMissingObject(err):
-			return donePath("rule", "created", r.subject()), putRule(ctx, a, rule)
-		case err != nil:
-			return "", err
-		case !maps.Equal(existing.fieldValues(f.Groups), rule.fieldValues(f.Groups)):
-			return "", f.blame("Name", refusef(http.StatusConflict, "a rule named %s already exists on this bus", r.Name))
-		}
-		return donePath("rule", "created", r.subject()), nil // a double click
+		return donePath("rule", "created", r.subject()), f.putNew(ctx, a, rule, newObject{
+			read: r.describe, write: putRule, identity: func(rule awsObject) any { return rule.fieldValues(a, f.Groups) },
+			field: "Name", taken: "a rule named " + r.Name + " already exists on this bus",
+		})
 	})
 }
 
@@ -81,37 +74,23 @@ func (v *request) editRuleButton(r ruleRef) action {
 func editRule(v *request, r ruleRef) error {
 	f := formBehind(v.editRuleButton(r), "Edit rule "+r.Name, r.Account, r.crumbs())
 	f.Groups = ruleGroups(r.Parent, eventsDescriptionField)
-	return f.serveEdit(v, objectEdit{
-		noun: "rule", next: r.subject(), read: r.describe, write: putRule,
-		values: func(_ *api, rule awsObject) map[string]string { return rule.fieldValues(f.Groups) },
-		change: func(_ *api, rule awsObject) error { return f.overlayOn(rule, f.Groups) },
+	return f.serveEdit(v, objectEdit{noun: "rule", next: r.subject(), read: r.describe, write: putRule})
+}
+
+func (v *request) changeRuleButton(r ruleRef, change stateChange) action {
+	return change.button("/rule", r.query(), v.mayCall("events:"+change.verb()+"Rule", r.Account, r.fullName()))
+}
+
+func switchRule(v *request, r ruleRef) error {
+	if _, err := v.readRule(r); v.blocksForm(err) {
+		return err
+	}
+	change := v.stateChange()
+	f := formBehind(v.changeRuleButton(r, change), change.verb()+" rule "+r.Name, r.Account, r.crumbs())
+	f.Intro = "A disabled rule matches no new events and does not fire. Its pending deliveries continue."
+	return f.serve(v, func(a *api) (string, error) {
+		return donePath("rule", change.done(), r.subject()), a.EventBridge(v.httpRequest.Context(), change.verb()+"Rule", r.key(), nil)
 	})
-}
-
-func (v *request) switchRuleButton(r ruleRef, verb string) action {
-	button := r.button(v, verb, "/rule/"+strings.ToLower(verb), "events:"+verb+"Rule")
-	button.Direct = true
-	return button
-}
-
-// switchRule returns the form for the verb Enable or Disable.
-func switchRule(verb string) func(*request) error {
-	return withRule(func(v *request, r ruleRef) error {
-		if _, err := v.readRule(r); v.blocksForm(err) {
-			return err
-		}
-		f := formBehind(v.switchRuleButton(r, verb), verb+" rule "+r.Name, r.Account, r.crumbs())
-		f.Intro = "A disabled rule matches no new events and does not fire. Its pending deliveries continue."
-		return f.serve(v, func(a *api) (string, error) {
-			return donePath("rule", strings.ToLower(verb)+"d", r.subject()), a.EventBridge(v.httpRequest.Context(), verb+"Rule", r.key(), nil)
-		})
-	})
-}
-
-func (v *request) deleteRuleButton(r ruleRef) action {
-	button := r.button(v, "Delete…", "/rule/delete", "events:DeleteRule")
-	button.Danger = true
-	return button
 }
 
 func deleteRule(v *request, r ruleRef) error {
@@ -119,7 +98,7 @@ func deleteRule(v *request, r ruleRef) error {
 	if v.blocksForm(err) {
 		return err
 	}
-	f := formBehind(v.deleteRuleButton(r), "Delete rule "+r.Name, r.Account, r.crumbs())
+	f := formBehind(v.changeRuleButton(r, toDelete), "Delete rule "+r.Name, r.Account, r.crumbs())
 	ids, pending := []string{}, 0
 	for _, t := range rule.Targets {
 		ids, pending = append(ids, t.ID), pending+t.Pending
@@ -141,6 +120,6 @@ func deleteRule(v *request, r ruleRef) error {
 			}
 			f.Applied = []string{"the removal of the targets"}
 		}
-		return donePath("rule", "deleted", r.bus().subject()), unlessMissingObject(a.EventBridge(ctx, "DeleteRule", r.key(), nil))
+		return donePath("rule", "deleted", r.bus().subject()), unlessMissing(a.EventBridge(ctx, "DeleteRule", r.key(), nil))
 	})
 }

@@ -20,8 +20,14 @@ var ruleTargetGroups = []fieldGroup{
 	{Legend: "Input (instead of the whole event)", Folded: true, Fields: []field{
 		{Name: "Input", Label: "Constant input", Kind: linesField, Help: "JSON to send. Set only one of the constant input, the input path and the input template."},
 		{Name: "InputPath", Label: "Input path", Help: "The part of the event to send, for example $.detail."},
-		{Name: "InputPathsMap", Label: "Template variables", Kind: documentField, Help: `The input transformer's paths, for example {"id": "$.detail.id"}.`},
-		{Name: "InputTemplate", Label: "Input template", Kind: linesField, Aliases: []string{"InputTransformer.InputTemplate"}, Help: `The text to send, for example {"order": <id>}.`},
+		{
+			Name: "InputPathsMap", Label: "Template variables", Kind: documentField, Help: `The input transformer's paths, for example {"id": "$.detail.id"}.`,
+			Member: "InputTransformer.InputPathsMap", Type: jsonMember[map[string]string]("the input paths must be a JSON object whose values are strings"),
+		},
+		{
+			Name: "InputTemplate", Label: "Input template", Kind: linesField, Help: `The text to send, for example {"order": <id>}.`,
+			Member: "InputTransformer.InputTemplate", Aliases: []string{"InputTransformer.InputTemplate"},
+		},
 	}},
 	{Legend: "Access", Folded: true, Fields: []field{{
 		Name: "UseRole", Label: "Deliver with a role", Kind: checkboxField, Parameter: true, Default: "true",
@@ -43,12 +49,22 @@ func (r ruleRef) targets(ctx context.Context, a *api) (awsObject, error) {
 	return byID, err
 }
 
+func (r ruleRef) target(id string) objectReader {
+	return func(ctx context.Context, a *api) (awsObject, error) {
+		targets, err := r.targets(ctx, a)
+		if err == nil && targets[id] == nil {
+			err = noSuchTarget(id)
+		}
+		return targets.child(id), err
+	}
+}
+
 func (r ruleRef) putTarget(ctx context.Context, a *api, t awsObject) error {
 	return a.EventBridge(ctx, "PutTargets", awsObject{"EventBusName": r.Parent, "Rule": r.Name, "Targets": []awsObject{t}}, nil)
 }
 
 func (r ruleRef) removeTargets(ctx context.Context, a *api, ids ...string) error {
-	return unlessMissingObject(a.EventBridge(ctx, "RemoveTargets", awsObject{"EventBusName": r.Parent, "Rule": r.Name, "Ids": ids}, nil))
+	return unlessMissing(a.EventBridge(ctx, "RemoveTargets", awsObject{"EventBusName": r.Parent, "Rule": r.Name, "Ids": ids}, nil))
 }
 
 func noSuchTarget(id string) error {
@@ -60,7 +76,7 @@ func (v *request) changeRuleTarget(a *api, f *resourceForm, t awsObject) error {
 	case f.value("UseRole") == "true" && f.changed("UseRole"):
 		t.set("RoleArn", cmp.Or(t.text("RoleArn"), a.Scope.Partition.IAM(a.Account, placeholderRole)))
 	case f.value("UseRole") != "true" && f.Original["UseRole"] == "true":
-		t.set("RoleArn", "")
+		delete(t, "RoleArn")
 	}
 	return v.changeTarget(a, f, t, ruleTargetGroups)
 }
@@ -87,15 +103,10 @@ func addTarget(v *request, r ruleRef) error {
 		name := notInTargetID.ReplaceAllString(target.ParseDestination(t.text("Arn")).Name, "-")
 		id := cmp.Or(f.value("Id"), fmt.Sprintf("%.64s", name), "target")
 		t["Id"] = id
-		switch existing, err := r.targets(ctx, a); { // PutTargets would replace a target with the same ID
-		case err != nil:
-			return "", err
-		case existing[id] == nil:
-			return donePath("target", "created", r.subject()), r.putTarget(ctx, a, t)
-		case contentKey(existing[id]) != contentKey(t):
-			return "", f.blame("Id", refusef(http.StatusConflict, "the rule already has a target with the ID %s", id))
-		}
-		return donePath("target", "created", r.subject()), nil // a double click
+		return donePath("target", "created", r.subject()), f.putNew(ctx, a, t, newObject{
+			read: r.target(id), write: r.putTarget, identity: func(t awsObject) any { return t },
+			field: "Id", taken: "the rule already has a target with the ID " + id,
+		})
 	})
 }
 
@@ -110,14 +121,7 @@ func editTarget(v *request, r ruleRef) error {
 	f := formBehind(v.editTargetButton(r, id), "Edit target "+id+" of "+r.Name, r.Account, r.crumbs())
 	f.Groups = ruleTargetGroups
 	return f.serveEdit(v, objectEdit{
-		noun: "target", next: r.subject(), write: r.putTarget,
-		read: func(ctx context.Context, a *api) (awsObject, error) {
-			targets, err := r.targets(ctx, a)
-			if err == nil && targets[id] == nil {
-				err = noSuchTarget(id)
-			}
-			return targets.child(id), err
-		},
+		noun: "target", next: r.subject(), read: r.target(id), write: r.putTarget,
 		values: func(a *api, t awsObject) map[string]string {
 			values := a.targetValues(t, ruleTargetGroups)
 			values["UseRole"] = strconv.FormatBool(t["RoleArn"] != nil)

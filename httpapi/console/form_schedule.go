@@ -3,13 +3,10 @@ package console
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"maps"
-	"math"
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"holdfast.internal/internal/services/eventbridge/scheduler"
 	"holdfast.internal/trouble"
@@ -25,10 +22,9 @@ var (
 		{Name: "ActionAfterCompletion", Label: "After the last occurrence", Kind: choiceField, Default: "NONE", Choices: []choice{
 			{"NONE", "Keep the schedule"}, {"DELETE", "Delete the schedule"},
 		}},
-		{Name: "StartDate", Label: "Start date", Parameter: true, Help: "Optional. For example 2030-01-31T09:00:00Z, or with an offset such as +01:00."},
-		{Name: "EndDate", Label: "End date", Parameter: true, Help: "Optional. A one-time schedule ignores both dates."},
+		{Name: "StartDate", Label: "Start date", Type: timeMember, Help: "Optional. For example 2030-01-31T09:00:00Z, or with an offset such as +01:00."},
+		{Name: "EndDate", Label: "End date", Type: timeMember, Help: "Optional. A one-time schedule ignores both dates."},
 	}}
-	scheduleDates = []string{"StartDate", "EndDate"}
 
 	scheduleTargetGroups = []fieldGroup{
 		{Legend: "Target", Fields: append(slices.Clone(destinationFields), field{
@@ -36,8 +32,11 @@ var (
 			Help: "Optional. The message to send, or the request of a universal target. If empty, the target receives a Scheduled Event.",
 		})},
 		{Legend: "Event (for an event bus as the target)", Folded: true, Fields: []field{
-			{Name: "Source", Label: "Source", Aliases: []string{"requires EventBridgeParameters", "EventBridgeParameters is"}, Help: "The input becomes the event's detail."},
-			{Name: "DetailType", Label: "Detail type"},
+			{
+				Name: "Source", Label: "Source", Member: "EventBridgeParameters.Source", Help: "The input becomes the event's detail.",
+				Aliases: []string{"requires EventBridgeParameters", "EventBridgeParameters is"},
+			},
+			{Name: "DetailType", Label: "Detail type", Member: "EventBridgeParameters.DetailType"},
 		}},
 		targetFailureGroup,
 	}
@@ -61,18 +60,7 @@ func (s scheduleRef) update(ctx context.Context, a *api, schedule awsObject) err
 
 // changeSchedule copies the fields that the user changed to a schedule. own are the groups from scheduleOwnGroups.
 func (v *request) changeSchedule(a *api, f *resourceForm, schedule awsObject, own []fieldGroup) error {
-	for _, name := range scheduleDates {
-		switch at, err := time.Parse(time.RFC3339, f.value(name)); {
-		case !f.changed(name):
-		case f.value(name) == "":
-			delete(schedule, name)
-		case err != nil:
-			return f.reject(name, "expected a date and time such as 2030-01-31T09:00:00Z or 2030-01-31T09:00:00+01:00")
-		default:
-			schedule[name] = float64(at.UnixMilli()) / 1000
-		}
-	}
-	if err := f.overlayOn(schedule, own); err != nil {
+	if err := f.overlay(a, schedule, own); err != nil {
 		return err
 	}
 	return v.changeTarget(a, f, schedule.child("Target"), scheduleTargetGroups)
@@ -85,7 +73,6 @@ func (v *request) createScheduleButton() action {
 
 func createSchedule(v *request) error {
 	f := formBehind(v.createScheduleButton(), "Create schedule", "", []crumb{{"Schedules", "/schedules"}})
-	f.Hidden = map[string]string{"token": rand.Text()} // makes a double click create one schedule
 	group := field{Name: "GroupName", Label: "Group", Parameter: true, Default: scheduler.DefaultGroup, Aliases: []string{"Schedule group"}}
 	if v.notReady() == "" && v.session.MayCall("scheduler:ListScheduleGroups", v.listedAccount(), "") == nil {
 		groups, _ := v.scheduleGroups(v.listedAccount()) // the form works without suggestions
@@ -95,10 +82,7 @@ func createSchedule(v *request) error {
 	}
 	own := scheduleOwnGroups(eventsNameField(64), group, initialStateField, eventsDescriptionField)
 	f.loadCreation(v, slices.Concat(own, scheduleTargetGroups), map[string]string{"GroupName": v.httpRequest.URL.Query().Get("group")})
-	return f.serve(v, func(a *api) (string, error) {
-		if err := f.checkCreation(); err != nil {
-			return "", err
-		}
+	return f.serveCreation(v, func(a *api) (string, error) {
 		s := scheduleRef{nestedRef{f.Account, cmp.Or(f.value("GroupName"), scheduler.DefaultGroup), f.value("Name")}}
 		schedule := awsObject{
 			"GroupName": s.Parent, "ClientToken": f.Hidden["token"], "FlexibleTimeWindow": awsObject{"Mode": "OFF"},
@@ -121,49 +105,38 @@ func editSchedule(v *request, s scheduleRef) error {
 	return f.serveEdit(v, objectEdit{
 		noun: "schedule", next: s.subject(), read: s.describe, write: s.update,
 		values: func(a *api, schedule awsObject) map[string]string {
-			values := schedule.fieldValues(own)
+			values := schedule.fieldValues(a, own)
 			maps.Copy(values, a.targetValues(schedule.child("Target"), scheduleTargetGroups))
-			for _, name := range scheduleDates {
-				if seconds, ok := schedule[name].(float64); ok {
-					values[name] = utc(int64(math.Round(seconds * 1000))).Format(time.RFC3339Nano)
-				}
-			}
 			return values
 		},
 		change: func(a *api, schedule awsObject) error { return v.changeSchedule(a, f, schedule, own) },
 	})
 }
 
-func (v *request) switchScheduleButton(s scheduleRef, verb string) action {
-	button := s.button(v, verb, "/schedule/"+strings.ToLower(verb), "scheduler:UpdateSchedule")
-	button.Direct = true
-	return button
+func (v *request) switchScheduleButton(s scheduleRef, change stateChange) action {
+	return change.button("/schedule", s.query(), v.editScheduleButton(s).Denied)
 }
 
-// switchSchedule returns the form for the verb Enable or Disable. Scheduler has no action that sets only the state.
-func switchSchedule(verb string) func(*request) error {
-	return withSchedule(func(v *request, s scheduleRef) error {
-		if _, err := v.readSchedule(s); v.blocksForm(err) {
-			return err
+// switchSchedule replaces the whole definition, because Scheduler has no action that sets only the state.
+func switchSchedule(v *request, s scheduleRef) error {
+	if _, err := v.readSchedule(s); v.blocksForm(err) {
+		return err
+	}
+	change := v.stateChange()
+	f := formBehind(v.switchScheduleButton(s, change), change.verb()+" schedule "+s.Name, s.Account, s.crumbs())
+	f.Intro = "A disabled schedule does not fire. Its pending deliveries continue."
+	return f.serve(v, func(a *api) (string, error) {
+		schedule, err := s.describe(v.httpRequest.Context(), a)
+		if state := strings.ToUpper(change.done()); err == nil && schedule["State"] != state {
+			schedule["State"] = state
+			err = s.update(v.httpRequest.Context(), a, schedule)
 		}
-		f := formBehind(v.switchScheduleButton(s, verb), verb+" schedule "+s.Name, s.Account, s.crumbs())
-		f.Intro = "A disabled schedule does not fire. Its pending deliveries continue."
-		return f.serve(v, func(a *api) (string, error) {
-			ctx, done := v.httpRequest.Context(), strings.ToLower(verb)+"d"
-			schedule, err := s.describe(ctx, a)
-			if state := strings.ToUpper(done); err == nil && schedule["State"] != state {
-				schedule["State"] = state
-				err = s.update(ctx, a, schedule)
-			}
-			return donePath("schedule", done, s.subject()), err
-		})
+		return donePath("schedule", change.done(), s.subject()), err
 	})
 }
 
 func (v *request) deleteScheduleButton(s scheduleRef) action {
-	button := s.button(v, "Delete…", "/schedule/delete", "scheduler:DeleteSchedule")
-	button.Danger = true
-	return button
+	return toDelete.button("/schedule", s.query(), v.mayCall("scheduler:DeleteSchedule", s.Account, s.fullName()))
 }
 
 func deleteSchedule(v *request, s scheduleRef) error {
@@ -175,6 +148,6 @@ func deleteSchedule(v *request, s scheduleRef) error {
 	f.Intro = "The schedule will not fire again. " + targetLossText(schedule.Target.Pending)
 	return f.serve(v, func(a *api) (string, error) {
 		err := a.REST(v.httpRequest.Context(), http.MethodDelete, s.path()+viewQuery{"groupName": s.Parent}.With(), nil, nil)
-		return donePath("schedule", "deleted", trouble.Subject{Type: trouble.ScheduleSubject}), unlessMissingObject(err)
+		return donePath("schedule", "deleted", trouble.Subject{Type: trouble.ScheduleSubject}), unlessMissing(err)
 	})
 }

@@ -1,10 +1,10 @@
 package console
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
@@ -65,11 +65,8 @@ func createSubscription(v *request) error {
 	if err != nil {
 		return err
 	}
-	button := v.subscribeButton(t)
-	f := &resourceForm{
-		Title: "Create subscription to " + t.Name, Submit: button.Label, Cancel: t.Path, Account: t.Account, Denied: button.Denied,
-		Groups: subscriptionGroups(newEndpointFields), frame: t.subview("", button.Label, nil),
-	}
+	f := formBehind(v.subscribeButton(t), "Create subscription to "+t.Name, t.Account, t.crumbs())
+	f.Groups = subscriptionGroups(newEndpointFields)
 	f.load(v, nil)
 	return f.serve(v, func(a *api) (string, error) {
 		protocol, endpoint := f.value("Protocol"), f.value("Endpoint")
@@ -92,9 +89,9 @@ func createSubscription(v *request) error {
 		case err != nil:
 			return "", err
 		case done.SubscriptionArn == nil || !admin.IsSubscriptionARN(*done.SubscriptionArn):
-			return savedPath(t.Path, "subscription-pending"), nil
+			return donePath("subscription", "pending", t.subject()), nil
 		}
-		return savedPath(t.Path, "subscription-created"), nil
+		return donePath("subscription", "created", t.subject()), nil
 	})
 }
 
@@ -103,23 +100,18 @@ func editSubscription(v *request) error {
 	if err != nil {
 		return err
 	}
-	arn := t.ARN + ":" + sub.ID
-	f := &resourceForm{
-		Title: "Edit subscription to " + t.Name, Submit: "Save", Cancel: t.Path, Account: t.Account,
-		Denied: v.mayCall("sns:SetSubscriptionAttributes", t.Account, t.Name),
-		Groups: subscriptionGroups(fixedEndpointFields), frame: t.subview("", "Edit subscription", nil),
+	arn, button := t.ARN+":"+sub.ID, action{Label: "Edit", Denied: v.mayCall("sns:SetSubscriptionAttributes", t.Account, t.Name)}
+	f := formBehind(button, "Edit subscription to "+t.Name, t.Account, t.crumbs())
+	f.Groups = subscriptionGroups(fixedEndpointFields)
+	current, err := v.readToShow(v.api(t.Account), func(ctx context.Context, a *api) (awsObject, error) { return a.subscriptionValues(ctx, arn) })
+	if err != nil {
+		return err
 	}
-	var current map[string]string // not read on POST: the form has all values, and a failed read would lose them
-	if v.httpRequest.Method != http.MethodPost {
-		if current, err = v.subscriptionValues(t.Account, arn); err != nil {
-			return err
-		}
-	}
-	f.load(v, current)
+	f.load(v, memberAs[map[string]string](current))
 	return f.serve(v, func(a *api) (string, error) {
 		attributes, err := v.changedSubscriptionAttributes(a, f, t.ARN)
 		if err != nil || len(attributes) == 0 {
-			return savedPath(t.Path, "unchanged"), err
+			return donePath("subscription", "unchanged", t.subject()), err
 		}
 		order, err := planFilterChange(f, attributes)
 		if err != nil {
@@ -139,7 +131,7 @@ func editSubscription(v *request) error {
 			}
 			f.applied(name)
 		}
-		return savedPath(t.Path, "subscription-updated"), nil
+		return donePath("subscription", "updated", t.subject()), nil
 	})
 }
 
@@ -167,22 +159,21 @@ func planFilterChange(f *resourceForm, attributes map[string]string) ([]string, 
 }
 
 // subscriptionValues reads a subscription's current attributes as values for the edit form.
-func (v *request) subscriptionValues(account, arn string) (map[string]string, error) {
-	a := v.api(account)
-	got, err := a.SNS.GetSubscriptionAttributes(v.httpRequest.Context(), &awssns.GetSubscriptionAttributesInput{SubscriptionArn: &arn})
+func (a *api) subscriptionValues(ctx context.Context, arn string) (awsObject, error) {
+	got, err := a.SNS.GetSubscriptionAttributes(ctx, &awssns.GetSubscriptionAttributesInput{SubscriptionArn: &arn})
 	if err != nil {
-		return nil, a.routeError(err)
+		return nil, err
 	}
 	var redrive struct{ DeadLetterTargetARN string }
 	if json.Unmarshal([]byte(got.Attributes["RedrivePolicy"]), &redrive) == nil {
 		got.Attributes["DeadLetterQueue"] = strings.TrimPrefix(redrive.DeadLetterTargetARN, a.QueueARN(""))
 	}
-	return got.Attributes, nil
+	return memberAs[awsObject](got.Attributes), nil
 }
 
 // changedSubscriptionAttributes returns the edited attributes and calls prepareQueue for a new dead-letter queue.
 func (v *request) changedSubscriptionAttributes(a *api, f *resourceForm, topicARN string) (map[string]string, error) {
-	attributes := f.changedAttributes(false)
+	attributes := f.differences(f.Groups, f.Original)
 	if !f.changed("DeadLetterQueue") {
 		return attributes, nil
 	}

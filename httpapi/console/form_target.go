@@ -23,27 +23,25 @@ var (
 			Name: "Destination", Label: "Name or ARN", Kind: queueField, Parameter: true, Required: true, Help: "An ARN overrides the target type.",
 			Aliases: []string{"Arn", "deduplication", "Target EventBus", "FIFO topic", "universal target", "A target in", "A target of", "API destination"},
 		},
-		{Name: "MessageGroupId", Label: "Message group ID", Aliases: []string{"SqsParameters"}, Help: "Required for a FIFO queue."},
+		{
+			Name: "MessageGroupId", Label: "Message group ID", Member: "SqsParameters.MessageGroupId",
+			Aliases: []string{"SqsParameters"}, Help: "Required for a FIFO queue.",
+		},
 	}
 	targetFailureGroup = fieldGroup{Legend: "Failed deliveries", Fields: []field{
 		{
-			Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Parameter: true, Aliases: []string{"DeadLetterConfig", "dead-letter queue"},
-			Help: "Optional. A standard queue. Without one, failed deliveries are lost.",
+			Name: "DeadLetterQueue", Label: "Dead-letter queue", Kind: queueField, Member: "DeadLetterConfig.Arn", Type: queueMember,
+			Aliases: []string{"DeadLetterConfig", "dead-letter queue"}, Help: "Optional. A standard queue. Without one, failed deliveries are lost.",
 		},
 		{
 			Name: "MaximumRetryAttempts", Label: "Maximum retries", Kind: numberField, Optional: true, Max: target.MaxRetries,
-			Help: "0 to 185 (the default). Only function calls are retried.",
+			Member: "RetryPolicy.MaximumRetryAttempts", Help: "0 to 185 (the default). Only function calls are retried.",
 		},
 		{
-			Name: "MaximumEventAgeInSeconds", Label: "Maximum event age (seconds)", Kind: numberField, Optional: true,
+			Name: "MaximumEventAgeInSeconds", Label: "Maximum event age (seconds)", Kind: numberField, Optional: true, Member: "RetryPolicy.MaximumEventAgeInSeconds",
 			Min: target.MinAgeSeconds, Max: target.MaxAgeSeconds, Help: "60 to 86,400 (the default). Retries end at this age.",
 		},
 	}}
-
-	// targetFactNames are the fields that a page shows besides what the admin routes report about a target.
-	targetFactNames = []string{
-		"MessageGroupId", "Input", "InputPath", "InputPathsMap", "InputTemplate", "Source", "DetailType", "MaximumRetryAttempts", "MaximumEventAgeInSeconds",
-	}
 )
 
 // destinationARN returns the ARN for a name of the given target type. It returns anything else unchanged.
@@ -76,11 +74,8 @@ func (a *api) destinationOf(arn string) (kind, name string) {
 
 // targetValues returns the values of a target's fields.
 func (a *api) targetValues(t awsObject, groups []fieldGroup) map[string]string {
-	values := t.fieldValues(groups)
+	values := t.fieldValues(a, groups)
 	values["TargetType"], values["Destination"] = a.destinationOf(t.text("Arn"))
-	if arn := t.child("DeadLetterConfig").text("Arn"); arn != "" {
-		_, values["DeadLetterQueue"] = a.destinationOf(arn)
-	}
 	return values
 }
 
@@ -92,16 +87,12 @@ func (v *request) changeTarget(a *api, f *resourceForm, t awsObject, groups []fi
 			return err
 		}
 	}
-	if f.changed("DeadLetterQueue") {
-		delete(t, "DeadLetterConfig")
-		if queue := f.value("DeadLetterQueue"); queue != "" {
-			t["DeadLetterConfig"] = map[string]any{"Arn": a.queueARN(queue)}
-			if err := v.requireDestination(a, f, "DeadLetterQueue", a.queueARN(queue)); err != nil {
-				return err
-			}
+	if queue := f.value("DeadLetterQueue"); queue != "" && f.changed("DeadLetterQueue") {
+		if err := v.requireDestination(a, f, "DeadLetterQueue", a.queueARN(queue)); err != nil {
+			return err
 		}
 	}
-	return f.overlayOn(t, groups)
+	return f.overlay(a, t, groups)
 }
 
 // requireDestination rejects a queue, topic or bus that the user can see does not exist. The API accepts it, and then
@@ -111,7 +102,7 @@ func (v *request) requireDestination(a *api, f *resourceForm, field, arn string)
 	route := map[string]string{
 		"queue": pathOf("queues", a.Account, name), "topic": pathOf("topics", a.Account, name), "bus": busRef{a.Account, name}.route("", nil, "limit", 1),
 	}[kind]
-	if route != "" && v.may(http.MethodGet, route) == nil && statusOf(v.get(route, nil)) == http.StatusNotFound {
+	if route != "" && v.may(http.MethodGet, route) == nil && isMissing(v.get(route, nil)) {
 		return f.reject(field, "the %s %.80q does not exist; create it first", kind, name)
 	}
 	return nil

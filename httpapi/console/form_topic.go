@@ -9,6 +9,7 @@ import (
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 
 	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
 )
 
 var topicGroups = []fieldGroup{
@@ -36,19 +37,27 @@ var deliveryPolicyField = field{
 	Name: "DeliveryPolicy", Label: "Delivery policy (HTTP/S)", Kind: documentField, Help: "JSON that defines how failed HTTP and HTTPS deliveries are retried.",
 }
 
+func topicSubject(account, name string) trouble.Subject {
+	return trouble.Subject{Type: trouble.TopicSubject, Account: account, Name: name}
+}
+
+func (t shownTopic) subject() trouble.Subject { return topicSubject(t.Account, t.Name) }
+
+func (t shownTopic) crumbs() []crumb { return []crumb{{"Topics", "/topics"}, {t.Name, t.Path}} }
+
 func createTopic(v *request) error {
 	f := topicCreation.form(v, topicGroups)
-	return f.serve(v, func(a *api) (string, error) {
+	return f.serveCreation(v, func(a *api) (string, error) {
 		name, fifo, err := topicCreation.check(v, f)
 		if err != nil {
 			return "", err
 		}
-		attributes := f.changedAttributes(fifo)
+		attributes := f.differences(groupsFor(f.Groups, fifo, nil), f.Original)
 		if fifo {
 			attributes["FifoTopic"] = "true"
 		}
 		_, err = a.SNS.CreateTopic(v.httpRequest.Context(), &awssns.CreateTopicInput{Name: &name, Attributes: attributes})
-		return savedPath(pathOf("topics", f.Account, name), "topic-created"), err
+		return donePath("topic", "created", topicSubject(f.Account, name)), err
 	})
 }
 
@@ -62,18 +71,16 @@ func editTopic(v *request) error {
 		return err
 	}
 	fifo, created := sns.IsFIFO(t.Name), strconv.FormatInt(t.CreatedMS, 10)
-	f := &resourceForm{
-		Title: "Edit topic " + t.Name, Submit: "Save", Cancel: t.Path, Account: t.Account, Denied: v.editTopicButton(t.Account, t.Name).Denied,
-		Groups: editGroups(topicGroups, fifo, t.Attributes), Hidden: map[string]string{"created": created}, frame: t.subview("", "Edit", nil),
-	}
+	f := formBehind(v.editTopicButton(t.Account, t.Name), "Edit topic "+t.Name, t.Account, t.crumbs())
+	f.Groups, f.Hidden = groupsFor(topicGroups, fifo, t.Attributes), map[string]string{"created": created}
 	f.load(v, t.Attributes)
 	return f.serve(v, func(a *api) (string, error) {
 		if f.Hidden["created"] != created {
 			return "", refusef(http.StatusConflict, "the topic was deleted and recreated after this page was loaded")
 		}
-		attributes := f.changedAttributes(fifo)
+		attributes := f.differences(f.Groups, f.Original)
 		if len(attributes) == 0 {
-			return savedPath(t.Path, "unchanged"), nil
+			return donePath("topic", "unchanged", t.subject()), nil
 		}
 		for _, name := range slices.Sorted(maps.Keys(attributes)) {
 			value := attributes[name]
@@ -86,6 +93,6 @@ func editTopic(v *request) error {
 			}
 			f.applied(name)
 		}
-		return savedPath(t.Path, "topic-updated"), nil
+		return donePath("topic", "updated", t.subject()), nil
 	})
 }

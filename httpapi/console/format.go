@@ -76,3 +76,5 @@ func utc(ms any) time.Time { return time.UnixMilli(integer(ms)).UTC() }
 
 // sentence ends an error message with a period. The style sheet capitalizes the first letter.
 func sentence(text string) string { return strings.TrimSuffix(text, ".") + "." }
+
+func capitalized(word string) string { return strings.ToUpper(word[:1]) + word[1:] }

@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,7 +21,7 @@ func functionPages() []page {
 		[]page{{"GET /functions", functionsPage}, {"GET /function", functionPage}},
 		withForm("/functions/create", addFunction), withForm("/function/edit", editFunction), withForm("/function/delete", removeFunction),
 		withForm("/mappings/create", createMapping), withForm("/mappings/{account}/{uuid}/edit", editMapping),
-		withForm("/mappings/{account}/{uuid}/{change}", changeMapping),
+		withChanges("/mappings/{account}/{uuid}", changeMapping, toEnable, toDisable, toDelete),
 	)
 }
 
@@ -124,20 +123,16 @@ func functionPage(v *request) error {
 	page := struct {
 		functionRow
 		Card     mappingCard
-		Buttons  []action
+		Actions  actionBar
 		Operator bool
 		Flow     *flowView
-	}{row, v.mappingCard(list.Mappings, viewQuery{"function": row.Name}, cells), []action{v.addFunctionButton(row.Name)}, v.session.Caller.Operator, nil}
+	}{row, v.mappingCard(list.Mappings, viewQuery{"function": row.Name}, cells), actionBar{v.addFunctionButton(row.Name)}, v.session.Caller.Operator, nil}
 	unqualified, _, _ := strings.Cut(row.Name, ":")
 	if page.Flow, err = v.neighborhood(trouble.Subject{Type: flow.FunctionSubject, Account: v.session.Caller.Account, Name: unqualified}); err != nil {
 		return err
 	}
 	if row.HasOwnEntry() {
-		query := viewQuery{"name": row.Name}.With()
-		page.Buttons = []action{
-			{Label: "Edit", Path: "/function/edit" + query, Denied: v.may(http.MethodPut, pathOf("functions", row.Name))},
-			{Label: "Remove…", Path: "/function/delete" + query, Danger: true, Denied: v.may(http.MethodDelete, pathOf("functions", row.Name))},
-		}
+		page.Actions = actionBar{v.editFunctionButton(row.Name), v.removeFunctionButton(row.Name)}
 	}
 	return v.render(view{
 		Template: "function.html", Title: row.Name, Section: "functions", Crumbs: []crumb{{"Functions", "/functions"}}, Data: page, Flow: page.Flow,

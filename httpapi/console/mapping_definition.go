@@ -3,13 +3,10 @@ package console
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
-
-	"github.com/aws/smithy-go"
 
 	"holdfast.internal/internal/services/lambda"
 )
@@ -18,115 +15,66 @@ const mappingsTarget = "/2015-03-31/event-source-mappings"
 
 type mappingFilter struct{ Pattern string }
 
-// mappingDefinition holds the members of an event source mapping that the forms show. UpdateEventSourceMapping keeps
-// the members that a request omits.
-type mappingDefinition struct {
-	EventSourceARN, FunctionARN               string
-	State                                     lambda.Status
-	BatchSize, MaximumBatchingWindowInSeconds int
-	FunctionResponseTypes                     []string
-	FilterCriteria                            struct{ Filters []mappingFilter }
-	ScalingConfig                             struct{ MaximumConcurrency json.Number }
-}
+var (
+	// filtersMember is a list of filters. The field has a JSON array of patterns, or else one pattern.
+	filtersMember = &memberType{
+		show: func(_ *api, filters any) string {
+			var patterns []string
+			for _, filter := range memberAs[[]mappingFilter](filters) {
+				patterns = append(patterns, filter.Pattern)
+			}
+			if len(patterns) > 1 {
+				return "[" + strings.Join(patterns, ",") + "]"
+			}
+			return strings.Join(patterns, "")
+		},
+		parse: func(_ *api, text string, _ any) (any, error) {
+			var patterns []json.RawMessage
+			if json.Unmarshal([]byte(text), &patterns) != nil {
+				patterns = []json.RawMessage{json.RawMessage(text)} // the API validates it
+			}
+			filters := []mappingFilter{}
+			for _, pattern := range patterns {
+				filters = append(filters, mappingFilter{string(pattern)})
+			}
+			return filters, nil
+		},
+	}
+	// responseTypesMember is a list that has at most one possible value, so its field is a checkbox.
+	responseTypesMember = &memberType{
+		show: func(_ *api, types any) string { return strconv.FormatBool(len(memberAs[[]string](types)) > 0) },
+		parse: func(_ *api, checked string, _ any) (any, error) {
+			if checked == "true" {
+				return []string{"ReportBatchItemFailures"}, nil
+			}
+			return []string{}, nil
+		},
+	}
+)
 
 func mappingTarget(uuid string) string { return mappingsTarget + "/" + url.PathEscape(uuid) }
 
-func (a *api) mappingDefinition(ctx context.Context, uuid string) (m mappingDefinition, err error) {
-	if err := a.REST(ctx, http.MethodGet, mappingTarget(uuid), nil, &m); err != nil {
-		return m, a.routeError(err)
+func getMapping(uuid string) objectReader {
+	return func(ctx context.Context, a *api) (m awsObject, err error) {
+		err = a.REST(ctx, http.MethodGet, mappingTarget(uuid), nil, &m)
+		return m, err
 	}
-	return m, nil
 }
 
-func (m mappingDefinition) queue() string {
-	return m.EventSourceARN[strings.LastIndexByte(m.EventSourceARN, ':')+1:]
+// mappingValues returns a mapping as the values of its form. Requests name the function, but responses have its ARN.
+func mappingValues(a *api, m awsObject) map[string]string {
+	values := m.fieldValues(a, mappingGroups(field{}))
+	values["Queue"] = mappedQueue(m.text("EventSourceArn"))
+	_, values["FunctionName"], _ = strings.Cut(m.text("FunctionArn"), ":function:")
+	return values
 }
 
-func (m mappingDefinition) function() string {
-	_, name, _ := strings.Cut(m.FunctionARN, ":function:")
-	return name
-}
+// mappedQueue returns the name of a queue that is given by name or by ARN.
+func mappedQueue(queue string) string { return queue[strings.LastIndexByte(queue, ':')+1:] }
+
+func mappingState(m awsObject) lambda.Status { return lambda.Status(m.text("State")) }
 
 // isActive reports whether a mapping in this state consumes its queue, or is about to.
 func isActive(state lambda.Status) bool {
 	return state != lambda.Disabled && state != lambda.Disabling && state != lambda.Deleting
-}
-
-// values returns the definition as the values of the mapping form.
-func (m mappingDefinition) values() map[string]string {
-	values := map[string]string{
-		"Queue": m.queue(), "FunctionName": m.function(), "BatchSize": strconv.Itoa(m.BatchSize),
-		"MaximumBatchingWindowInSeconds": strconv.Itoa(m.MaximumBatchingWindowInSeconds),
-		"MaximumConcurrency":             m.ScalingConfig.MaximumConcurrency.String(),
-		"ReportBatchItemFailures":        strconv.FormatBool(len(m.FunctionResponseTypes) > 0),
-	}
-	var patterns []string
-	for _, filter := range m.FilterCriteria.Filters {
-		patterns = append(patterns, filter.Pattern)
-	}
-	if values["Filters"] = strings.Join(patterns, ","); len(patterns) > 1 {
-		values["Filters"] = "[" + values["Filters"] + "]"
-	}
-	return values
-}
-
-// mappingRequest converts the given fields of the form into the members of a request.
-func mappingRequest(a *api, f *resourceForm, fields map[string]string) (request map[string]any, err error) {
-	request = map[string]any{}
-	for name, value := range fields {
-		switch name {
-		case "Queue":
-			request["EventSourceArn"] = a.queueARN(value)
-		case "FunctionName":
-			request[name] = value
-		case "BatchSize", "MaximumBatchingWindowInSeconds":
-			request[name], err = f.numberOf(name)
-		case "MaximumConcurrency":
-			scaling := map[string]any{} // an empty structure removes the option
-			if request["ScalingConfig"] = scaling; value != "" {
-				scaling[name], err = f.numberOf(name)
-			}
-		case "ReportBatchItemFailures":
-			if request["FunctionResponseTypes"] = []string{}; value == "true" {
-				request["FunctionResponseTypes"] = []string{name}
-			}
-		case "Filters":
-			request["FilterCriteria"] = map[string]any{name: mappingFilters(value)}
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	return request, nil
-}
-
-// mappingFilters splits a JSON array of patterns. Any other text is one pattern, which the API validates.
-func mappingFilters(text string) []mappingFilter {
-	var patterns []json.RawMessage
-	if text != "" && json.Unmarshal([]byte(text), &patterns) != nil {
-		return []mappingFilter{{text}}
-	}
-	filters := []mappingFilter{}
-	for _, pattern := range patterns {
-		filters = append(filters, mappingFilter{string(pattern)})
-	}
-	return filters
-}
-
-// unlessRepeated drops the error that the second request of a double click gets, if done confirms that the first
-// request has made the change.
-func unlessRepeated(a *api, err error, done func() bool) error {
-	if err == nil {
-		return nil
-	}
-	problem := a.routeError(err) // before done sends another request
-	if e, ok := errors.AsType[smithy.APIError](err); ok && (e.ErrorCode() == "ResourceInUseException" || e.ErrorCode() == "ResourceConflictException") {
-		if done() {
-			return nil
-		}
-		if e.ErrorCode() == "ResourceInUseException" {
-			problem.Text += " Try again when its previous change has finished."
-		}
-	}
-	return problem
 }

@@ -1,21 +1,13 @@
 package console
 
 import (
-	"errors"
-	"net/http"
-
-	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
 // getOptional is like get for a route of an optional service. On a 404 it returns nil and leaves out unchanged.
 func (v *request) getOptional(path string, out any) error {
-	err := v.get(path, out)
-	if e, ok := errors.AsType[*admin.RouteError](err); ok && e.Status == http.StatusNotFound {
-		return nil
-	}
-	return err
+	return unlessMissing(v.get(path, out))
 }
 
 // mappingCard is the page section that lists the event source mappings of a queue or a function.
@@ -29,7 +21,7 @@ type mappingCard struct {
 
 type mappingRow struct {
 	lambdaadmin.Mapping
-	Buttons []action
+	Actions actionBar
 }
 
 // mappingCard returns the section for the page that origin names: by account and queue, or by function.
@@ -42,18 +34,11 @@ func (v *request) mappingCard(mappings []lambdaadmin.Mapping, origin viewQuery, 
 		return card
 	}
 	for _, m := range mappings {
-		path := func(page string) string {
-			return pathOf("mappings", m.Account, m.UUID, page) + origin.With("account", "")
-		}
-		denied := v.mayChangeMappings("Update", m.Account)
-		toggle := action{Label: "Enable", Path: path("enable"), Direct: true, Denied: denied}
-		if isActive(m.State) {
-			toggle.Label, toggle.Path = "Disable", path("disable")
-		}
-		card.Rows = append(card.Rows, mappingRow{m, []action{
-			{Label: "Edit", Path: path("edit"), Denied: denied},
-			toggle,
-			{Label: "Delete…", Path: path("delete"), Danger: true, Denied: v.mayChangeMappings("Delete", m.Account)},
+		base, query, denied := pathOf("mappings", m.Account, m.UUID), origin.With("account", ""), v.mayChangeMappings("Update", m.Account)
+		card.Rows = append(card.Rows, mappingRow{m, actionBar{
+			{Label: "Edit", Path: base + "/edit" + query, Denied: denied},
+			toSwitch(isActive(m.State)).button(base, query, denied),
+			toDelete.button(base, query, v.mayChangeMappings("Delete", m.Account)),
 		}})
 	}
 	return card

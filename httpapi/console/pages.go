@@ -1,6 +1,10 @@
 package console
 
-import "slices"
+import (
+	"slices"
+
+	"holdfast.internal/trouble"
+)
 
 // page is a route below /console/. It requires sign-in if the admin port requires authentication.
 type page struct {
@@ -29,12 +33,12 @@ func corePages() []page {
 		{"POST /queues/create", createQueue},
 		{"GET /queues/{account}/{name}/edit", editQueue},
 		{"POST /queues/{account}/{name}/edit", editQueue},
-		{"GET /queues/{account}/{name}/saved", savedPage},
+		{"GET /queues/{account}/{name}/saved", savedPage(trouble.QueueSubject)},
 		{"GET /topics/create", createTopic},
 		{"POST /topics/create", createTopic},
 		{"GET /topics/{account}/{name}/edit", editTopic},
 		{"POST /topics/{account}/{name}/edit", editTopic},
-		{"GET /topics/{account}/{name}/saved", savedPage},
+		{"GET /topics/{account}/{name}/saved", savedPage(trouble.TopicSubject)},
 		{"GET /topics/{account}/{name}/subscribe", createSubscription},
 		{"POST /topics/{account}/{name}/subscribe", createSubscription},
 		{"GET /topics/{account}/{name}/subscriptions/{id}/edit", editSubscription},

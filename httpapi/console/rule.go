@@ -16,14 +16,16 @@ func nestedRefOf(s trouble.Subject) nestedRef {
 	return nestedRef{s.Account, parent, name}
 }
 
-// nestedRef returns the rule or schedule that the query names.
-func (v *request) nestedRef() (nestedRef, error) {
-	query := v.httpRequest.URL.Query()
-	n := nestedRefOf(trouble.Subject{Account: query.Get("account"), Name: query.Get("name")})
-	if n.Account == "" || n.Parent == "" || n.Name == "" {
-		return n, errNoPage
+// withNested adapts a page that is about the rule or schedule in the query.
+func withNested[T ruleRef | scheduleRef](serve func(*request, T) error) func(*request) error {
+	return func(v *request) error {
+		query := v.httpRequest.URL.Query()
+		n := nestedRefOf(trouble.Subject{Account: query.Get("account"), Name: query.Get("name")})
+		if n.Account == "" || n.Parent == "" || n.Name == "" {
+			return errNoPage
+		}
+		return serve(v, T{n})
 	}
-	return n, nil
 }
 
 func (n nestedRef) fullName() string { return n.Parent + "/" + n.Name }
@@ -38,17 +40,6 @@ func (n nestedRef) query() string {
 }
 
 type ruleRef struct{ nestedRef }
-
-// withRule adapts a page that is about the rule in the query.
-func withRule(serve func(*request, ruleRef) error) func(*request) error {
-	return func(v *request) error {
-		n, err := v.nestedRef()
-		if err != nil {
-			return err
-		}
-		return serve(v, ruleRef{n})
-	}
-}
 
 func (r ruleRef) bus() busRef { return busRef{r.Account, r.Parent} }
 
@@ -77,7 +68,7 @@ func (v *request) readRule(r ruleRef) (rule eventsadmin.Rule, err error) {
 // ruleTargetView is a target on its rule's page.
 type ruleTargetView struct {
 	eventsadmin.Target
-	Facts   []objectFact
+	Facts   []targetFact
 	Redrive *targetRedrive
 	Actions actionBar
 }
@@ -124,13 +115,13 @@ func rulePage(v *request, r ruleRef) error {
 func (page *ruleView) addDetails(v *request) {
 	r := page.Ref
 	page.Description = v.optionalDefinition("events:DescribeRule", r.subject(), r.describe).text("Description")
-	page.Actions = actionBar{v.editRuleButton(r), v.switchRuleButton(r, switchVerb(page.Enabled)), v.deleteRuleButton(r)}
+	page.Actions = actionBar{v.editRuleButton(r), v.changeRuleButton(r, toSwitch(page.Enabled)), v.changeRuleButton(r, toDelete)}
 	page.AddTarget = v.addTargetButton(r)
 	page.AddTarget.Primary = len(page.Shown) == 0
 	definitions := v.optionalDefinition("events:ListTargetsByRule", r.subject(), r.targets)
 	for i := range page.Shown {
 		t := &page.Shown[i]
-		t.Facts = objectFacts(ruleTargetGroups, definitions.child(t.ID).fieldValues(ruleTargetGroups), targetFactNames...)
+		t.Facts = targetFacts(definitions.child(t.ID), ruleTargetGroups)
 		if t.DeadLetterARN != "" {
 			t.Actions = actionBar{v.redriveTargetButton(r.subject(), t.Subscription)}
 		}
@@ -141,12 +132,4 @@ func (page *ruleView) addDetails(v *request) {
 
 func (v *request) findingsAbout(subject trouble.Subject) (urgent, advice []findingRow, err error) {
 	return v.targetFindings(viewQuery{"account": subject.Account, "prefix": subject.Name}, func(s trouble.Subject) bool { return s == subject })
-}
-
-// switchVerb returns the label of the button that enables or disables a rule or schedule.
-func switchVerb(enabled bool) string {
-	if enabled {
-		return "Disable"
-	}
-	return "Enable"
 }

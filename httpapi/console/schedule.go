@@ -16,17 +16,6 @@ const shownOccurrences = 10
 
 type scheduleRef struct{ nestedRef }
 
-// withSchedule adapts a page that is about the schedule in the query.
-func withSchedule(serve func(*request, scheduleRef) error) func(*request) error {
-	return func(v *request) error {
-		n, err := v.nestedRef()
-		if err != nil {
-			return err
-		}
-		return serve(v, scheduleRef{n})
-	}
-}
-
 func (s scheduleRef) subject() trouble.Subject {
 	return trouble.Subject{Type: trouble.ScheduleSubject, Account: s.Account, Name: s.fullName()}
 }
@@ -55,7 +44,7 @@ type scheduleView struct {
 	Key             string
 	Flow            *flowView
 	Definition      awsObject // nil if the user may not read it
-	Facts           []objectFact
+	Facts           []targetFact
 	Occurrences     []occurrence
 	OneTime, Rate   bool
 	Continues       bool // there are more occurrences than those shown
@@ -84,11 +73,11 @@ func schedulePage(v *request, s scheduleRef) error {
 	if !v.polled() {
 		page.Unevaluated = page.addOccurrences(clustertime.Time(v.session.NowMS))
 		page.Definition = v.optionalDefinition("scheduler:GetSchedule", s.subject(), s.describe)
-		page.Facts = objectFacts(scheduleTargetGroups, page.Definition.child("Target").fieldValues(scheduleTargetGroups), targetFactNames...)
+		page.Facts = targetFacts(page.Definition.child("Target"), scheduleTargetGroups)
 		if t := schedule.Target; t.DeadLetterARN != "" && t.Subscription != "" {
 			page.Actions = actionBar{v.redriveTargetButton(s.subject(), t.Subscription)}
 		}
-		page.Actions = append(page.Actions, v.editScheduleButton(s), v.switchScheduleButton(s, switchVerb(schedule.State != "disabled")), v.deleteScheduleButton(s))
+		page.Actions = append(page.Actions, v.editScheduleButton(s), v.switchScheduleButton(s, toSwitch(schedule.State != "disabled")), v.deleteScheduleButton(s))
 		page.Trouble, page.Advice, page.Unexamined = v.findingsAbout(s.subject())
 	}
 	return v.render(view{

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"crypto/rand"
 	"net/http"
 
 	"holdfast.internal/internal/services/eventbridge/scheduler"
@@ -54,17 +53,13 @@ func scheduleGroupsPage(v *request) (err error) {
 }
 
 func (v *request) createScheduleGroupButton() action {
-	return creation{noun: "group", section: "schedule-groups", action: "scheduler:CreateScheduleGroup"}.button(v)
+	return v.createButton("group", "schedule-groups", "scheduler:CreateScheduleGroup")
 }
 
 func createScheduleGroup(v *request) error {
 	f := formBehind(v.createScheduleGroupButton(), "Create schedule group", "", scheduleGroupCrumbs(v.listedAccount()))
-	f.Hidden = map[string]string{"token": rand.Text()} // makes a double click create one group
-	f.loadCreation(v, []fieldGroup{{Legend: "Details", Fields: []field{eventsNameField(64)}}}, map[string]string{})
-	return f.serve(v, func(a *api) (string, error) {
-		if err := f.checkCreation(); err != nil {
-			return "", err
-		}
+	f.loadCreation(v, []fieldGroup{{Legend: "Details", Fields: []field{eventsNameField(64)}}}, nil)
+	return f.serveCreation(v, func(a *api) (string, error) {
 		group := trouble.Subject{Type: trouble.ScheduleGroupSubject, Account: f.Account, Name: f.value("Name")}
 		err := a.REST(v.httpRequest.Context(), http.MethodPost, pathOf("schedule-groups", group.Name), awsObject{"ClientToken": f.Hidden["token"]}, nil)
 		return donePath("schedule group", "created", group), err
@@ -72,8 +67,7 @@ func createScheduleGroup(v *request) error {
 }
 
 func (v *request) deleteScheduleGroupButton(account, name string) action {
-	path := "/schedule-group/delete" + viewQuery{"account": account, "name": name}.With()
-	return action{Label: "Delete…", Path: path, Danger: true, Denied: v.mayCall("scheduler:DeleteScheduleGroup", account, name)}
+	return toDelete.button("/schedule-group", viewQuery{"account": account, "name": name}.With(), v.mayCall("scheduler:DeleteScheduleGroup", account, name))
 }
 
 func deleteScheduleGroup(v *request) error {
@@ -95,6 +89,6 @@ func deleteScheduleGroup(v *request) error {
 		"Their dead letters can no longer be redriven to their targets."
 	return f.serve(v, func(a *api) (string, error) {
 		err := a.REST(v.httpRequest.Context(), http.MethodDelete, pathOf("schedule-groups", name), nil, nil)
-		return donePath("schedule group", "deleted", trouble.Subject{Type: trouble.ScheduleGroupSubject}), unlessMissingObject(err)
+		return donePath("schedule group", "deleted", trouble.Subject{Type: trouble.ScheduleGroupSubject}), unlessMissing(err)
 	})
 }

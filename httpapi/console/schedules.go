@@ -16,10 +16,10 @@ const schedulesEvery = 5 * time.Second
 
 func schedulePages() []page {
 	return slices.Concat(
-		[]page{{"GET /schedules", schedulesPage}, {"GET /schedule", withSchedule(schedulePage)}, {"GET /schedule-groups", scheduleGroupsPage}},
-		withForm("/schedules/create", createSchedule), withForm("/schedule/edit", withSchedule(editSchedule)), withForm("/schedule/delete", withSchedule(deleteSchedule)),
-		withForm("/schedule/enable", switchSchedule("Enable")), withForm("/schedule/disable", switchSchedule("Disable")),
-		withForm("/schedule/redrive", withSchedule(redriveSchedule)),
+		[]page{{"GET /schedules", schedulesPage}, {"GET /schedule", withNested(schedulePage)}, {"GET /schedule-groups", scheduleGroupsPage}},
+		withForm("/schedules/create", createSchedule), withForm("/schedule/edit", withNested(editSchedule)), withForm("/schedule/delete", withNested(deleteSchedule)),
+		withChanges("/schedule", withNested(switchSchedule), toEnable, toDisable),
+		withForm("/schedule/redrive", withNested(redriveSchedule)),
 		withForm("/schedule-groups/create", createScheduleGroup), withForm("/schedule-group/delete", deleteScheduleGroup),
 	)
 }

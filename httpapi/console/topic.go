@@ -51,7 +51,7 @@ func (v *request) topic() (t shownTopic, err error) {
 }
 
 func (t shownTopic) subview(template, title string, data any) view {
-	return view{Template: template, Title: title + " · " + t.Name, Section: "topics", Crumbs: []crumb{{"Topics", "/topics"}, {t.Name, t.Path}}, Data: data}
+	return view{Template: template, Title: title + " · " + t.Name, Section: "topics", Crumbs: t.crumbs(), Data: data}
 }
 
 func topicPage(v *request) error {

@@ -11,7 +11,6 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/pure/arns"
-	"holdfast.internal/trouble"
 )
 
 func topicDeletionPages() []page {
@@ -21,7 +20,7 @@ func topicDeletionPages() []page {
 }
 
 func (v *request) deleteTopicButton(t shownTopic) action {
-	return action{Label: "Delete…", Path: t.Path + "/delete", Danger: true, Denied: v.mayCall("sns:DeleteTopic", t.Account, t.Name)}
+	return toDelete.button(t.Path, "", v.mayCall("sns:DeleteTopic", t.Account, t.Name))
 }
 
 func pendingDeliveries(n int) string {
@@ -33,20 +32,17 @@ func pendingDeliveries(n int) string {
 
 func deleteTopic(v *request) error {
 	t, err := v.topic()
-	gone := v.isGone(err)
-	if err != nil && !gone {
+	gone := isMissing(err)
+	if v.blocksForm(err) || unlessMissing(err) != nil { // only the read can tell that the topic was recreated
 		return err
 	}
 	t.Account, t.Name = v.httpRequest.PathValue("account"), v.httpRequest.PathValue("name")
 	created := strconv.FormatInt(t.CreatedMS, 10)
-	f := &resourceForm{
-		Title: "Delete topic " + t.Name + "?", Submit: "Delete topic", Cancel: t.Path, Account: t.Account, Danger: true, Denied: v.deleteTopicButton(t).Denied,
-		Intro: fmt.Sprintf("This cannot be undone. The topic is deleted with its access policy, %s and %s. ", plural(t.Confirmed+t.Pending, "subscription"), pendingDeliveries(t.Jobs)),
-		Groups: []fieldGroup{{Legend: "Confirm", Fields: []field{
-			{Name: "Confirmation", Label: "To confirm, type the topic name", Required: true},
-		}}},
-		Hidden: map[string]string{"created": created}, frame: t.subview("", "Delete", nil),
-	}
+	f := formBehind(v.deleteTopicButton(t), "Delete topic "+t.Name, t.Account, t.crumbs())
+	f.Groups = []fieldGroup{{Legend: "Confirm", Fields: []field{{Name: "Confirmation", Label: "To confirm, type the topic name", Required: true}}}}
+	f.Hidden = map[string]string{"created": created}
+	f.Intro = fmt.Sprintf("This cannot be undone. The topic is deleted with its access policy, %s and %s. ",
+		plural(t.Confirmed+t.Pending, "subscription"), pendingDeliveries(t.Jobs))
 	if t.Waiting > 0 {
 		f.Intro += "The fan-out of " + plural(t.Waiting, "message") + " is abandoned. "
 	}
@@ -60,7 +56,7 @@ func deleteTopic(v *request) error {
 			return "", refusef(http.StatusConflict, "the topic was deleted and recreated after this page was loaded")
 		}
 		_, err := a.SNS.DeleteTopic(v.httpRequest.Context(), &awssns.DeleteTopicInput{TopicArn: new(a.Scope.Topic(arns.Key{Account: t.Account, Name: t.Name}))})
-		return donePath("topic", "deleted", trouble.Subject{Type: trouble.TopicSubject}), err
+		return donePath("topic", "deleted", topicSubject("", "")), err
 	})
 }
 
@@ -89,13 +85,10 @@ func deleteSubscription(v *request) error {
 	}
 	arn := t.ARN + ":" + ref.ID
 	s, err := v.findSubscription(t, arn)
-	if err != nil && !v.isGone(err) {
+	if v.blocksForm(err) {
 		return err
 	}
-	f := &resourceForm{
-		Title: "Delete subscription to " + t.Name + "?", Submit: "Delete subscription", Cancel: t.Path, Account: t.Account, Danger: true,
-		Denied: v.mayCall("sns:Unsubscribe", t.Account, t.Name), frame: t.subview("", "Delete subscription", nil),
-	}
+	f := formBehind(toDelete.button("", "", v.mayCall("sns:Unsubscribe", t.Account, t.Name)), "Delete subscription to "+t.Name, t.Account, t.crumbs())
 	if err == nil {
 		f.Intro = fmt.Sprintf("This cannot be undone. The endpoint %s receives no more messages from the topic. The subscription is deleted with its settings and %s.",
 			t.Endpoint(s.Endpoint).Text, pendingDeliveries(s.Jobs))
@@ -105,6 +98,6 @@ func deleteSubscription(v *request) error {
 	}
 	return f.serve(v, func(a *api) (string, error) {
 		_, err := a.SNS.Unsubscribe(v.httpRequest.Context(), &awssns.UnsubscribeInput{SubscriptionArn: &arn})
-		return donePath("subscription", "deleted", trouble.Subject{Type: trouble.TopicSubject, Account: t.Account, Name: t.Name}), err
+		return donePath("subscription", "deleted", t.subject()), err
 	})
 }
