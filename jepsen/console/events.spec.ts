@@ -1,5 +1,5 @@
 import type { Page } from "@playwright/test";
-import { expect, picture, test } from "./fixtures/index.ts";
+import { account, expect, picture, test } from "./fixtures/index.ts";
 
 const follow = (page: Page, name: string) => page.getByRole("main").getByRole("link", { name, exact: true }).click();
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
@@ -31,7 +31,7 @@ test("a bus, a rule and a target are created without JavaScript, and deliver an 
   await page.getByLabel("Detail (a JSON object)").fill('{"id": "order-17"}');
   await press(page, "Send event");
   await follow(page, "View bus");
-  await follow(page, "queue reviews");
+  await page.getByRole("region", { name: "Rules" }).getByRole("link", { name: "queue reviews" }).click();
   await expect(page.getByRole("main")).toContainText('"version"');
 });
 
@@ -55,4 +55,27 @@ test("a schedule is created, edited and disabled", async ({ page, node }) => {
   await press(page, "Disable");
   await follow(page, "View schedule");
   await expect(page.getByText("The schedule is disabled")).toBeVisible();
+});
+
+test("a double click sends one event, and the form works again after going back", async ({ page, node }) => {
+  let posts = 0;
+  await page.route("**/bus/send?*", async (route) => {
+    if (route.request().method() === "POST") {
+      posts++;
+      await new Promise((resolve) => setTimeout(resolve, 500)); // the page stays for the second click
+    }
+    await route.continue();
+  });
+  await page.goto(node.url(`/bus/send?account=${account}&name=default`));
+  for (const expected of [1, 2]) {
+    await field(page, "Source").fill("checkout");
+    await field(page, "Detail type").fill("order");
+    await page.getByRole("button", { name: "Send event" }).evaluate((button: HTMLElement) => {
+      button.click();
+      setTimeout(() => button.click(), 100); // a browser merges clicks that have no gap
+    });
+    await expect(page.getByRole("heading", { name: "Event sent" })).toBeVisible();
+    expect(posts).toBe(expected);
+    await page.goBack();
+  }
 });

@@ -18,6 +18,7 @@
 (() => {
   const MINUTE = 60_000;
   const POLL_PATIENCE = 15_000;
+  const SUBMIT_PATIENCE = 10_000;
   const TAIL_ROWS = 500;
   const BUSY = ":is(a, button, li, tr[data-row]):hover, :focus-visible, details[open]"; // a part that is in use
   const root = document.documentElement;
@@ -383,6 +384,21 @@
     });
   }
 
+  // Forms
+
+  /** Drops the second submission of a double click. A form works again after going back, or if no response comes. */
+  function submitOnce() {
+    /** @type {Map<HTMLFormElement, number>} */
+    const submittedAt = new Map();
+    document.addEventListener("submit", (event) => {
+      const form = event.target;
+      if (!(form instanceof HTMLFormElement) || form.getAttribute("method") !== "post") return;
+      if (event.timeStamp - (submittedAt.get(form) ?? -Infinity) < SUBMIT_PATIENCE) event.preventDefault();
+      else submittedAt.set(form, event.timeStamp);
+    });
+    window.addEventListener("pageshow", ({ persisted }) => persisted && submittedAt.clear());
+  }
+
   // Keys
 
   /** Focuses the first link of a neighbouring row, which Enter then opens. @param {number} step */
@@ -422,6 +438,7 @@
   document.addEventListener("DOMContentLoaded", () => {
     startPreferences();
     startKeys();
+    submitOnce();
     onClick("[data-copy], [data-copy-base64], [data-copy-url]", copyFrom);
     document.addEventListener("change", countTicks);
     window.addEventListener("pageshow", countTicks);
