@@ -32,7 +32,7 @@ test("a bus, a rule and a target are created without JavaScript, and deliver an 
   await press(page, "Send event");
   await follow(page, "View bus");
   await page.getByRole("region", { name: "Rules" }).getByRole("link", { name: "queue reviews" }).click();
-  await expect(page.getByRole("main")).toContainText('"version"');
+  await expect(page.getByRole("main")).toContainText('{"id":"order-17"}');
 });
 
 test("a schedule is created, edited and disabled", async ({ page, node }) => {
