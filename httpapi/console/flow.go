@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"holdfast.internal/httpapi/console/bodies"
@@ -20,15 +19,20 @@ const (
 	neighborhoodBoxes = 12
 )
 
+// mapFindings is how many findings fit above the map.
+const mapFindings = 3
+
 // flowView is the data for the template "flow". The browser arranges its boxes (static/flow.js).
 type flowView struct {
-	Connected, Unconnected []flowBox
-	Omitted                int  // boxes that match the query but are not shown
-	Incomplete             bool // see flow.Map
-	Dashed, Dotted         bool // some arrows carry dead letters, or are off
-	Path                   string
-	Key                    string // changes when the picture does, but not with its figures
-	cells                  map[string]string
+	Groups         [][]flowBox // boxes that are connected to each other; groups with problems come first
+	Unconnected    []flowBox
+	Current        *flowBox // the box whose surroundings are shown, if any
+	Omitted        int      // boxes that match the query but are not shown
+	Incomplete     bool     // see flow.Map
+	Dashed, Dotted bool     // some arrows carry dead letters, or are off
+	Path           string
+	Key            string // changes when the picture does, but not with its figures
+	cells          map[string]string
 }
 
 type flowBox struct {
@@ -56,6 +60,7 @@ func mapPage(v *request) error {
 		Query      viewQuery
 		Flow       *flowView
 		Trouble    []findingRow
+		More       int // findings about the boxes that Trouble omits
 		Unexamined error
 	}{Query: v.viewQuery("account", "match", "only", "type")}
 	page.Query["name"] = v.httpRequest.FormValue("name") // the name of an alarm can end in a space
@@ -64,10 +69,12 @@ func mapPage(v *request) error {
 		return err
 	}
 	if !v.polled() {
-		shown := slices.Concat(page.Flow.Connected, page.Flow.Unconnected)
+		shown := append(slices.Concat(page.Flow.Groups...), page.Flow.Unconnected...)
 		page.Trouble, _, page.Unexamined = v.targetFindings(viewQuery{"only": "trouble"}, func(s trouble.Subject) bool {
 			return slices.ContainsFunc(shown, func(b flowBox) bool { return b.Subject == s })
 		})
+		page.More = max(0, len(page.Trouble)-mapFindings)
+		page.Trouble = page.Trouble[:len(page.Trouble)-page.More]
 	}
 	return v.render(view{
 		Template: "map.html", Title: "Map", Section: "map", Data: page, Flow: page.Flow,
@@ -93,29 +100,34 @@ func (v *request) loadFlow(query viewQuery, limit int) (*flowView, error) {
 	if m.Total > limit {
 		f.Omitted = m.Total - len(slices.DeleteFunc(slices.Clone(m.Boxes), func(b flow.Box) bool { return b.Missing }))
 	}
-	boxes, connected := map[trouble.Subject]*flowBox{}, map[trouble.Subject]bool{}
+	boxes := map[trouble.Subject]*flowBox{}
 	for _, b := range m.Boxes {
 		box := f.newBox(b)
 		box.Current, box.Foreign = b.Subject == around, b.Account != v.session.Caller.Account
-		boxes[b.Subject] = box
+		if boxes[b.Subject] = box; box.Current {
+			f.Current = box
+		}
 	}
 	for _, a := range m.Arrows {
 		from, to := boxes[a.From], boxes[a.To]
 		from.Arrows = append(from.Arrows, flowArrow{a, to.ID, string(to.Type) + " " + to.Label})
 		f.Dashed, f.Dotted = f.Dashed || a.DeadLetters, f.Dotted || a.Off
-		connected[a.From], connected[a.To] = true, true
 		if to.Missing && to.Type != flow.FunctionSubject { // it has no page, so it leads to where the reference can be corrected
 			to.Path = from.Path
 		}
 	}
 	picture := sha256.New()
-	for _, b := range m.Boxes {
-		box := boxes[b.Subject]
-		_, _ = fmt.Fprint(picture, box.ID, box.Label, box.Note, box.Missing, box.Findings, box.More, len(box.Figures), box.Arrows)
-		if connected[b.Subject] {
-			f.Connected = append(f.Connected, *box)
+	for _, subjects := range m.Groups() {
+		var group []flowBox
+		for _, s := range subjects {
+			box := boxes[s]
+			group = append(group, *box)
+			_, _ = fmt.Fprint(picture, box.ID, box.Label, box.Note, box.Missing, box.Findings, box.More, len(box.Figures), box.Arrows)
+		}
+		if len(group) == 1 && group[0].Arrows == nil {
+			f.Unconnected = append(f.Unconnected, group[0])
 		} else {
-			f.Unconnected = append(f.Unconnected, *box)
+			f.Groups = append(f.Groups, group)
 		}
 	}
 	f.Key = fmt.Sprintf("%.6x", picture.Sum(nil))
@@ -130,20 +142,17 @@ func (f *flowView) newBox(b flow.Box) *flowBox {
 	if b.Owner.Type != "" && b.Owner.Type != trouble.AccountSubject {
 		box.Path = subjectPath(b.Owner)
 	}
-	var depths []string
+	add := func(name, text string) {
+		key := box.ID + " " + name
+		box.Figures, f.cells[key] = append(box.Figures, liveCell{key, text}), text
+	}
 	for _, d := range b.Depths {
-		depths = append(depths, number(d.Messages)+" "+d.Name)
+		add(d.Name, number(d.Messages)+" "+d.Name)
 	}
-	traffic := ""
 	if t := b.Traffic; t.PerSecond != nil {
-		traffic = rate(*t.PerSecond) + " " + t.Name + "/s"
+		add(t.Name, rate(*t.PerSecond)+" "+t.Name+"/s")
 	} else if t.Name != "" {
-		traffic = number(t.Total) + " " + t.Name
-	}
-	for i, text := range []string{strings.Join(depths, " · "), traffic} {
-		if key := fmt.Sprint(box.ID, " ", i); text != "" {
-			box.Figures, f.cells[key] = append(box.Figures, liveCell{key, text}), text
-		}
+		add(t.Name, number(t.Total)+" "+t.Name)
 	}
 	return box
 }

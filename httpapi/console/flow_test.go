@@ -20,7 +20,7 @@ func TestMapHidesTheAddressesOfEndpoints(t *testing.T) {
 	s.skip(time.Second)
 	s.get("/map").want(200, "Sends to queue inbox", "Sends to SMS 1 endpoint").lacks("5555550100")
 	s.get("/queues/"+ownAccount+"/inbox").want(200, "<h2>Flow</h2>", "1 more connected").lacks("SMS")
-	s.poll("/queues/"+ownAccount+"/inbox").want(200, "0 available · 0 in flight")
+	s.poll("/queues/"+ownAccount+"/inbox").want(200, "0 available", "0 in flight")
 }
 
 // BenchmarkMapOfManyQueues reports the map's time to first byte relative to the queue list's, in alternating turns.

@@ -10,7 +10,7 @@ const box = (page: Page, name: string) => link(page, name).locator("..");
 
 /** The pairs of boxes that overlap, and the arrows that do not point to the right. */
 function layoutFaults(page: Page): Promise<string[]> {
-  return page.locator("flow-map.arranged").evaluate((map) => {
+  return page.locator(".flow-groups:has(.arranged)").evaluate((map) => {
     const boxes = Array.from(map.querySelectorAll(".box"), (element) => ({ element, at: element.getBoundingClientRect() }));
     return boxes.flatMap((a) =>
       boxes.flatMap((b) => {

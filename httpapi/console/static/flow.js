@@ -8,6 +8,7 @@
   /** @typedef {{from: HTMLElement, to: HTMLElement, item: HTMLElement, label: string}} Arrow */
 
   const { graphlib, layout } = /** @type {typeof import("@dagrejs/dagre")} */ (Reflect.get(window, "dagre"));
+  const GAP = 40; // least space between columns, in pixels
   const HEAD = 7; // length of an arrowhead, in pixels
   const LETTER = 7; // width that a label needs for each letter
 
@@ -63,6 +64,16 @@
     return group;
   }
 
+  /**
+   * Reports whether a layout's mirror image is better: it has the problems, or else the first boxes, nearer the top.
+   * @param {HTMLElement[]} boxes @param {Point[]} places @param {number} height
+   */
+  function isUpsideDown(boxes, places, height) {
+    const troubled = boxes.map((box) => Number(box.matches(".warning, .critical, :has(.critical)")));
+    const weights = troubled.includes(1) && troubled.includes(0) ? troubled : boxes.map((_, i) => boxes.length / 2 - i);
+    return places.reduce((sum, { y }, i) => sum + (weights[i] ?? 0) * (y - height / 2), 0) > 0;
+  }
+
   class FlowMap extends HTMLElement {
     /** @type {HTMLElement[]} */
     #boxes = [];
@@ -79,13 +90,13 @@
       for (const name of ["pointerleave", "focusout"]) this.addEventListener(name, () => this.#highlight(undefined));
     }
 
-    #arrange() {
-      this.classList.add("arranged");
+    /** @param {number} gap the space between columns */
+    #layOut(gap) {
       const graph = new graphlib.Graph({ multigraph: true }).setGraph({
         rankdir: "LR",
         nodesep: 14,
         edgesep: 10,
-        ranksep: 40,
+        ranksep: gap,
         marginx: 4,
         marginy: 4,
       });
@@ -95,18 +106,31 @@
         graph.setEdge(from.id, to.id, { ...space, weight: carriesDeadLetters(item) ? 1 : 4 }, String(i));
       });
       layout(graph);
-      for (const box of this.#boxes) {
-        const { x, y, width, height } = graph.node(box.id);
-        Object.assign(box.style, { left: `${Math.round(x - width / 2)}px`, top: `${Math.round(y - height / 2)}px` });
-      }
+      return graph;
+    }
+
+    #arrange() {
+      const available = this.clientWidth;
+      this.classList.add("arranged");
+      let graph = this.#layOut(GAP);
+      // The arrows of a tall map are steep and merge, unless its columns are far apart.
+      const gaps = new Set(this.#boxes.map((box) => graph.node(box.id).x)).size - 1;
+      const wider = Math.min(graph.graph().height / 5, GAP + (available - graph.graph().width) / Math.max(1, gaps));
+      if (wider > GAP) graph = this.#layOut(Math.floor(wider));
+
       const { width, height } = graph.graph();
+      const routes = this.#arrows.map(({ from, to }, i) => graph.edge(from.id, to.id, String(i)));
+      const places = this.#boxes.map((box) => graph.node(box.id));
+      if (isUpsideDown(this.#boxes, places, height)) {
+        for (const point of [...places, ...routes, ...routes.flatMap((route) => route.points)]) point.y = height - point.y;
+      }
+      this.#boxes.forEach((box, i) => {
+        const { x, y, width, height } = places[i];
+        Object.assign(box.style, { left: `${Math.round(x - width / 2)}px`, top: `${Math.round(y - height / 2)}px` });
+      });
       const picture = svgElement("svg", { width, height, "aria-hidden": "true" });
       this.prepend(picture);
-      const groups = this.#arrows.map((arrow, i) => {
-        const edge = graph.edge(arrow.from.id, arrow.to.id, String(i));
-        return draw(arrow, edge.points, edge);
-      });
-      picture.append(...groups);
+      picture.append(...this.#arrows.map((arrow, i) => draw(arrow, routes[i].points, routes[i])));
     }
 
     /** @param {EventTarget | null} target */

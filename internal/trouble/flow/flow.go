@@ -29,7 +29,7 @@ type Box struct {
 
 	// Services leave the remaining fields empty.
 	Missing  bool             `json:"missing,omitempty"`  // an arrow refers to the resource, but it does not exist
-	Withheld bool             `json:"withheld,omitempty"` // the caller may list the resource, but not read it
+	Withheld bool             `json:"withheld,omitempty"` // the caller may know the name, but nothing else
 	Severity trouble.Severity `json:"severity,omitempty"` // of the worst finding, ignoring advice
 	Findings []string         `json:"findings,omitempty"` // their kinds, worst first
 	More     int              `json:"more,omitempty"`     // neighbors that the map omits for lack of space

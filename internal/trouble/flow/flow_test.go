@@ -52,7 +52,7 @@ func picture(g *flow.Graph, q flow.Query) string {
 	for _, b := range m.Boxes {
 		parts = append(parts, strings.TrimSuffix(fmt.Sprintf("%s+%d", b.Name, b.More), "+0"))
 		if b.Withheld {
-			parts = append(parts, "("+b.Note+")")
+			parts = append(parts, fmt.Sprint("(", b.Note, b.Findings, b.Missing, ")"))
 		}
 	}
 	for _, a := range m.Arrows {
@@ -76,7 +76,9 @@ func TestSelect(t *testing.T) {
 		"problems":                   {flow.Query{Limit: 2, OnlyProblems: true}, "!b+1 a+3"},
 		"a hidden box cuts the path": {flow.Query{Limit: 9, Around: subject("a"), Lists: except("m")}, "k a ?x k>a a>?x:missing"},
 		"around a hidden box":        {flow.Query{Limit: 9, Around: subject("m"), Lists: except("m")}, ""},
-		"an unreadable box":          {flow.Query{Limit: 9, Around: subject("z"), Reads: except("m")}, "z m () z>m"},
+		"an unreadable box":          {flow.Query{Limit: 9, Around: subject("z"), Reads: except("m")}, "z m ([] false) z>m"},
+		"unreadable findings":        {flow.Query{Limit: 2, Around: subject("!b"), Reads: except("!b")}, "m+2 !b ([] false) m>!b"},
+		"unreadable absence":         {flow.Query{Limit: 2, Around: subject("?x"), Reads: except("?x")}, "a+2 ?x ([] false) a>?x"},
 	} {
 		if got := picture(g, tt.query); got != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
@@ -94,7 +96,7 @@ func TestLargeFanOutLeavesRoomForOtherPaths(t *testing.T) {
 	}
 	g := graph(append(paths, "topic>!last", "other>path")...)
 	got := picture(g, flow.Query{Limit: 40})
-	if want := "other path topic+9993 !last q0 "; !strings.HasPrefix(got, want) {
+	if want := "other path topic+9995 !last q0 "; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to start with %q", got, want)
 	}
 	if got := picture(g, flow.Query{Limit: 40, Around: subject("topic")}); !strings.HasPrefix(got, "topic+9962 !last ") {
@@ -127,5 +129,18 @@ func TestRatesComeFromEarlierGraphs(t *testing.T) {
 		if got != tt.want {
 			t.Errorf("after %d s: got the rate %s, want %s", tt.seconds, got, tt.want)
 		}
+	}
+}
+
+func TestGroupsWithProblemsComeFirst(t *testing.T) {
+	var got []string
+	for _, group := range graph("a>b", "c>b", "alone", "x>?y", "z>!z").Select(flow.Query{Limit: 9, Lists: except(""), Reads: except("")}).Groups() {
+		got = append(got, "|")
+		for _, s := range group {
+			got = append(got, s.Name)
+		}
+	}
+	if want := "| x ?y | z !z | a c b | alone"; strings.Join(got, " ") != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // maxBranches is how many arrows into and out of one box a map follows, if it cannot show all boxes.
-const maxBranches = 8
+const maxBranches = 6
 
 // Query selects a part of a Graph.
 type Query struct {
@@ -57,7 +57,11 @@ func (g *Graph) Select(q Query) Map {
 	for _, n := range s.inFlowOrder() {
 		m.Boxes = append(m.Boxes, s.box(n))
 		m.Arrows = append(m.Arrows, s.arrowsFrom(n)...)
-		m.Incomplete = m.Incomplete || g.incomplete[n.Account]
+	}
+	for account := range g.incomplete {
+		if q.Account == "" || q.Account == account {
+			m.Incomplete = m.Incomplete || q.Lists(trouble.Subject{Type: trouble.AccountSubject, Account: account, Name: account})
+		}
 	}
 	return m
 }
@@ -212,7 +216,11 @@ func (s *selection) linksFrom(n *node) (links []*link) {
 
 func (s *selection) arrowsFrom(n *node) (arrows []Arrow) {
 	for _, l := range s.linksFrom(n) {
-		arrows = append(arrows, l.Arrow)
+		a := l.Arrow
+		if a.Problem == Missing && !s.mayRead(l.to) {
+			a.Problem = ""
+		}
+		arrows = append(arrows, a)
 	}
 	return arrows
 }
@@ -220,7 +228,7 @@ func (s *selection) arrowsFrom(n *node) (arrows []Arrow) {
 func (s *selection) box(n *node) Box {
 	box := n.Box
 	if !s.mayRead(n) {
-		box = Box{Subject: n.Subject, Missing: n.Missing, Withheld: true, Severity: n.Severity, Findings: n.Findings}
+		box = Box{Subject: n.Subject, Withheld: true}
 	}
 	omitted := map[*node]bool{}
 	for _, l := range slices.Concat(n.in, n.out) {
