@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"holdfast.internal/httpapi/console/bodies"
@@ -24,15 +25,15 @@ const mapFindings = 3
 
 // flowView is the data for the template "flow". The browser arranges its boxes (static/flow.js).
 type flowView struct {
-	Groups         [][]flowBox // boxes that are connected to each other; groups with problems come first
-	Unconnected    []flowBox
-	Current        *flowBox // the box whose surroundings are shown, if any
-	Omitted        int      // boxes that match the query but are not shown
-	Incomplete     bool     // see flow.Map
-	Dashed, Dotted bool     // some arrows carry dead letters, or are off
-	Path           string
-	Key            string // changes when the picture does, but not with its figures
-	cells          map[string]string
+	Groups      [][]flowBox // boxes that are connected to each other; groups with problems come first
+	Unconnected []flowBox
+	Current     *flowBox // the box whose surroundings are shown, if any
+	Omitted     int      // boxes that match the query but are not shown
+	Incomplete  bool     // see flow.Map
+	Dashed      bool     // some arrows carry dead letters
+	Path        string
+	Key         string // changes when the picture does, but not with its figures
+	cells       map[string]string
 }
 
 type flowBox struct {
@@ -64,6 +65,9 @@ func mapPage(v *request) error {
 		Unexamined error
 	}{Query: v.viewQuery("account", "match", "only", "type")}
 	page.Query["name"] = v.httpRequest.FormValue("name") // the name of an alarm can end in a space
+	if match := page.Query["match"]; strings.HasPrefix(match, "arn:") || strings.Contains(match, "://") {
+		page.Query["match"] = match[strings.LastIndexAny(match, ":/")+1:]
+	}
 	var err error
 	if page.Flow, err = v.loadFlow(page.Query, mapBoxes); err != nil {
 		return err
@@ -111,10 +115,7 @@ func (v *request) loadFlow(query viewQuery, limit int) (*flowView, error) {
 	for _, a := range m.Arrows {
 		from, to := boxes[a.From], boxes[a.To]
 		from.Arrows = append(from.Arrows, flowArrow{a, to.ID, string(to.Type) + " " + to.Label})
-		f.Dashed, f.Dotted = f.Dashed || a.DeadLetters, f.Dotted || a.Off
-		if to.Missing && to.Type != flow.FunctionSubject { // it has no page, so it leads to where the reference can be corrected
-			to.Path = from.Path
-		}
+		f.Dashed = f.Dashed || a.DeadLetters
 	}
 	picture := sha256.New()
 	for _, subjects := range m.Groups() {
@@ -134,12 +135,18 @@ func (v *request) loadFlow(query viewQuery, limit int) (*flowView, error) {
 	return f, nil
 }
 
+// creatable has the sections whose creation form the box of a missing resource leads to.
+var creatable = map[trouble.SubjectType]string{trouble.QueueSubject: "queues", trouble.TopicSubject: "topics", trouble.BusSubject: "buses"}
+
 func (f *flowView) newBox(b flow.Box) *flowBox {
 	box := &flowBox{
 		Box: b, ID: fmt.Sprintf("box-%.6x", sha256.Sum256([]byte(b.String()))), Label: bodies.Field(cmp.Or(b.Title, b.Name)),
 		Path: subjectPath(b.Subject), MorePath: mapPath(b.Subject),
 	}
-	if b.Owner.Type != "" && b.Owner.Type != trouble.AccountSubject {
+	switch section := creatable[b.Type]; {
+	case b.Missing && section != "":
+		box.Path = pathOf(section, "create") + viewQuery{"account": b.Account, "name": b.Name}.With()
+	case b.Owner.Type != "" && b.Owner.Type != trouble.AccountSubject:
 		box.Path = subjectPath(b.Owner)
 	}
 	add := func(name, text string) {

@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"fmt"
+	"html"
 	"io"
 	"net/http"
 	"strings"
@@ -21,6 +22,19 @@ func TestMapHidesTheAddressesOfEndpoints(t *testing.T) {
 	s.get("/map").want(200, "Sends to queue inbox", "Sends to SMS 1 endpoint").lacks("5555550100")
 	s.get("/queues/"+ownAccount+"/inbox").want(200, "<h2>Flow</h2>", "1 more connected").lacks("SMS")
 	s.poll("/queues/"+ownAccount+"/inbox").want(200, "0 available", "0 in flight")
+}
+
+func TestMissingBoxLeadsToTheFormThatCreatesIt(t *testing.T) {
+	s := newSite(t)
+	const arn = "arn:aws:sqs:us-east-1:" + ownAccount + ":"
+	s.sns("CreateTopic", "Name", "news.fifo", "Attributes.entry.1.key", "FifoTopic", "Attributes.entry.1.value", "true")
+	s.sns("Subscribe", "TopicArn", "arn:aws:sns:us-east-1:"+ownAccount+":news.fifo", "Protocol", "sqs", "Endpoint", arn+"gone.fifo")
+	s.skip(time.Second)
+	path := "/queues/create?account=" + ownAccount + "&name=gone.fifo"
+	s.get("/map").want(200, "does not exist", `href=".`+html.EscapeString(path))
+	s.submit(s.get(path)).want(200, "Queue created")
+	s.skip(time.Second)
+	s.get("/map?match="+arn+"gone.fifo").want(200, "Sends to queue gone.fifo").lacks("does not exist")
 }
 
 // BenchmarkMapOfManyQueues reports the map's time to first byte relative to the queue list's, in alternating turns.

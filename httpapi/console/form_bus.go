@@ -29,7 +29,8 @@ func (v *request) createBusButton() action {
 
 func createBus(v *request) error {
 	f := formBehind(v.createBusButton(), "Create event bus", "", []crumb{{"Event buses", "/buses"}})
-	f.loadCreation(v, []fieldGroup{{Legend: "Details", Fields: []field{eventsNameField(256), eventsDescriptionField}}}, nil)
+	f.loadCreation(v, []fieldGroup{{Legend: "Details", Fields: []field{eventsNameField(256), eventsDescriptionField}}},
+		map[string]string{"Name": v.httpRequest.URL.Query().Get("name")})
 	return f.serveCreation(v, func(a *api) (string, error) {
 		ctx, b := v.httpRequest.Context(), busRef{f.Account, f.value("Name")}
 		err := a.EventBridge(ctx, "CreateEventBus", awsObject{"Name": b.Name, "Description": f.value("Description")}, nil)

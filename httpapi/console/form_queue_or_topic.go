@@ -33,7 +33,11 @@ func (c creation) form(v *request, groups []fieldGroup) *resourceForm {
 		},
 	}}
 	f := formBehind(c.button(v), "Create "+c.noun, "", []crumb{{capitalized(c.section), pathOf(c.section)}})
-	f.loadCreation(v, append([]fieldGroup{details}, groups...), nil)
+	values := map[string]string{"Name": v.httpRequest.URL.Query().Get("name")}
+	if sqs.IsFIFO(values["Name"]) {
+		values["Type"] = "fifo"
+	}
+	f.loadCreation(v, append([]fieldGroup{details}, groups...), values)
 	return f
 }
 

@@ -27,6 +27,7 @@ test("a queue's page follows the calls of its event source mapping", async ({ pa
   await expect(cells).toHaveText(failed);
   await page.reload();
   await expect(cells).toHaveText(failed);
+  await expect(page.locator("flow-map text")).toHaveText(["failing"]);
 
   await node.command("settings", "set", "lambda", "");
   await expect(cells.first()).toHaveText("Enabled (stalled: no-url)");

@@ -3,28 +3,23 @@ package lambdaadmin
 import (
 	"context"
 	"strings"
-	"time"
 
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/internal/trouble/flow"
-	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )
 
-// failingWindow is how long after a failure the flow map shows a mapping as failing.
-const failingWindow = time.Minute
-
 // addFlow adds the configured functions, and the mappings as arrows.
-func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
+func (s *service) addFlow(b *flow.Builder, _ *trouble.Facts) {
 	mappings, invoked := s.mappings(), map[trouble.Subject]uint64{}
 	stats, _ := s.statsOf(context.Background(), mappings) // the finding mapping-not-examined reports a failure
 	for _, m := range mappings {
 		function, active := b.Function(m.Function), m.Enabled && m.Status != lambda.Deleting
 		arrow := flow.Arrow{From: queueSubject(m), To: function, Off: !active}
 		if active {
-			arrow.Problem = mappingProblem(&m, stats[m.UUID], facts.Now)
+			arrow.Problem = mappingProblem(&m, stats[m.UUID])
 		}
 		b.AddArrow(arrow)
 		invoked[function] += stats[m.UUID].Invoked
@@ -41,15 +36,17 @@ func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
 	}
 }
 
-func mappingProblem(m *lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) string {
+func mappingProblem(m *lambda.Mapping, stats lambdaworker.MappingStats) string {
 	switch {
 	case m.Paused:
 		return flow.Paused
-	case stats.Stall == lambdaworker.StallNoURL, stats.Stall == lambdaworker.StallNoQueue:
+	case stats.Stall == lambdaworker.StallNoURL:
 		return flow.Missing
+	case stats.Stall == lambdaworker.StallNoQueue:
+		return "no queue"
 	case stats.Stall != "":
 		return string(stats.Stall)
-	case stats.LastFailure != "" && now.Sub(stats.LastFailureAt) < failingWindow:
+	case stats.Failing:
 		return flow.Failing
 	}
 	return ""

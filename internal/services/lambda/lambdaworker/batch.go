@@ -139,6 +139,7 @@ func (b *batch) finished(processed int) {
 	m.update(func() {
 		m.stats.Invoked += uint64(invoked)
 		m.stats.Failed += uint64(invoked - processed)
+		m.stats.Failing = processed == 0
 		m.setStall("", 0)
 		m.backoff.step = 0
 		if invoked == b.BatchSize {

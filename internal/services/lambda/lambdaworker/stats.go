@@ -28,6 +28,7 @@ type MappingStats struct {
 	LastFailure       string
 	LastFailureDetail string // may quote the function's response, and therefore message content
 	LastFailureAt     sqs.Time
+	Failing           bool // the function processed none of the messages of the latest call that it accepted
 
 	Stall        Stall // empty while this node does not poll the mapping
 	StalledSince sqs.Time
