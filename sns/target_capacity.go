@@ -9,8 +9,8 @@ import (
 // An accepted event is never dropped for lack of capacity. New events are rejected while a
 // destination that they would reach is at its limit, and accepted ones wait beyond that (see mustWait).
 
-// admitEvents returns an error if a bus must reject the events of c. Of a service's events, it removes those that no
-// target matches, so that a full bus or disk does not block a change that no rule is interested in.
+// admitEvents returns an error if a bus must reject the events of c. Of a service's events, it removes those that it
+// finds no target to match, so that a full bus or disk does not block a change that no rule is interested in.
 func (s *State) admitEvents(at *Moment, t *topic, c *PublishEvents) *Error {
 	if c.Admission == target.FromClient {
 		return s.checkEvents(at, t, c.Events, false)

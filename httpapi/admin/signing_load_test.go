@@ -35,3 +35,11 @@ func TestClusterStatusIncludesTheSigningLoad(t *testing.T) {
 		t.Errorf("got %s, want the finding", got)
 	}
 }
+
+func TestMetricsIncludeThisNodesSigningLoad(t *testing.T) {
+	p := newPort(t)
+	p.status.Members = []cluster.MemberStatus{{Name: "other", SigningPercent: 24}, {Name: p.status.Node, SigningPercent: 80}}
+	if got := p.want(200, "root", "GET /metrics"); !strings.Contains(got, "\nholdfast_sns_signing_cpu_ratio 0.8\n") {
+		t.Errorf("got %s, want this node's share", got)
+	}
+}

@@ -71,7 +71,14 @@ func (s *server) collectSNS(out chan<- prometheus.Metric, scrape adminapi.Scrape
 	collectTopics(out, topics, scrape.Leader)
 	collectJobs(out, capJobs(s.Node.JobCensus(), topics), s.Node.Now(), scrape.Leader)
 	collectCourier(out, s.Node.CourierStats())
+	for _, m := range scrape.Status.Members {
+		if m.Name == scrape.Status.Node {
+			out <- prometheus.MustNewConstMetric(signingShare, prometheus.GaugeValue, float64(m.SigningPercent)/100)
+		}
+	}
 }
+
+var signingShare = description("sns_signing_cpu_ratio", "Share of this node's CPU capacity that signing messages has recently taken.")
 
 func collectTopics(out chan<- prometheus.Metric, topics []sns.TopicCensus, leads bool) {
 	descriptions := &followerTopics

@@ -100,10 +100,7 @@ func (v *request) loadFlow(query viewQuery, limit int) (*flowView, error) {
 		return nil, err
 	}
 	around := trouble.Subject{Type: trouble.SubjectType(query["type"]), Account: query["account"], Name: query["name"]}
-	f := &flowView{Incomplete: m.Incomplete, Path: mapPath(around), cells: map[string]string{}}
-	if m.Total > limit {
-		f.Omitted = m.Total - len(slices.DeleteFunc(slices.Clone(m.Boxes), func(b flow.Box) bool { return b.Missing }))
-	}
+	f := &flowView{Omitted: m.Omitted, Incomplete: m.Incomplete, Path: mapPath(around), cells: map[string]string{}}
 	boxes := map[trouble.Subject]*flowBox{}
 	for _, b := range m.Boxes {
 		box := f.newBox(b)

@@ -199,6 +199,20 @@ func TestUnmatchedAlarmEventsAreNotStoredWhileTheDiskIsFull(t *testing.T) {
 	})
 }
 
+func TestAlarmEventsArriveIfThereAreTooManyRulesToCheckInAdvance(t *testing.T) {
+	runDenyNode(t, "the matching rule is the last", raftfsm.StateVersion, func(n *denyNode) {
+		n.putUnrelatedRules(120)
+		n.putAlarms(100)
+		time.Sleep(settleTime)
+		n.routeAlarmEvents("Configuration Change")
+		n.cloudWatch("DeleteAlarms", alarmNames(100))
+		time.Sleep(settleTime)
+		if got := n.messages(spareQueue); got != 100 {
+			n.T.Errorf("got %d events, want 100", got)
+		}
+	})
+}
+
 // putUnrelatedRules adds rules to the default bus that match no alarm event.
 func (n *denyNode) putUnrelatedRules(count int) {
 	queue := new("arn:aws:sqs:us-east-1:" + n.as.Account + ":spare")

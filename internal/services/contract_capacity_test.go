@@ -270,7 +270,7 @@ func checkRestoredUsage(n *admintest.Node) {
 		return items
 	}
 	synctest.Wait() // taking a snapshot needs exclusive access to the state
-	n.Broker.Node.View(func(v raftfsm.View) {
+	n.Node.View(func(v raftfsm.View) {
 		for _, s := range services.All() {
 			if s.State == nil {
 				continue

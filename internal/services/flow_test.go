@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/service/eventbridge"
+	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 
+	"holdfast.internal/httpapi"
 	"holdfast.internal/internal/testutil/admintest"
 	flowmap "holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/raftfsm"
@@ -58,7 +60,21 @@ func TestFlowMapShowsEveryServiceToThoseWhoMaySeeIt(t *testing.T) {
 
 		n.Expect(`POST /accounts {"id":"222222222222"}`, "^200 ")
 		stranger := n.UserOf("222222222222", "stranger", read)
-		stranger.Expect("GET /flow", `^200 .*"boxes":\[\],"arrows":\[\],"total":0`)
+		stranger.Expect("GET /flow", `^200 .*"boxes":\[\],"arrows":\[\],"omitted":0`)
 		stranger.Expect("GET /flow?type=function&account="+account+"&name=guarded", "^403 ")
+
+		n.set("lambda", "")
+		expectArrows(denied, "&type=queue&account="+account+"&name=guarded", ofSchedule[0], ofQueue[0]+" missing")
+		expectArrows(narrow, "&type=queue&account="+account+"&name=guarded")
+	})
+	runDenyNode(t, "an unused default bus exists", raftfsm.StateVersion, func(n *denyNode) {
+		const other = "222222222222"
+		n.Expect(`POST /accounts {"id":"`+other+`"}`, "^200 ")
+		client, bus, rule := eventbridge.NewFromConfig(n.SDKConfig(httpapi.Principal{Account: other})), new("shop"), new("r")
+		forward := eventtypes.Target{Id: rule, Arn: new("arn:aws:events:us-east-1:" + other + ":event-bus/default"), RoleArn: new("arn:aws:iam::" + other + ":role/unused")}
+		n.Must(client.CreateEventBus(n.T.Context(), &eventbridge.CreateEventBusInput{Name: bus}))
+		n.Must(client.PutRule(n.T.Context(), &eventbridge.PutRuleInput{EventBusName: bus, Name: rule, EventPattern: new(`{"source":["shop"]}`)}))
+		n.Must(client.PutTargets(n.T.Context(), &eventbridge.PutTargetsInput{EventBusName: bus, Rule: rule, Targets: []eventtypes.Target{forward}}))
+		expectArrows(n.Node, "&account="+other, "bus shop > rule shop/r", "rule shop/r > bus default")
 	})
 }

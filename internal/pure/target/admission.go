@@ -7,7 +7,7 @@ type Admission uint8
 const (
 	// FromClient events are rejected if the bus, its account or a target that they match is full.
 	FromClient Admission = iota
-	// Deferred events describe a change that a client requested from a service. They are rejected if they match a rule
+	// Deferred events describe a change that a client requested from a service. They are rejected if they may match a rule
 	// and the bus is full, or if they match a target that the bus has found full. Only ticks deliver them. Ticks stop
 	// under backpressure, so a command that is exempt from backpressure can add no more than one bus's backlog.
 	Deferred

@@ -94,3 +94,15 @@ func TestClientsCannotChangeAlarmsUntilHeldEventsAreSent(t *testing.T) {
 	m.expectStatesAfterRetry("ALARM")
 	m.Must(deletion)
 }
+
+func TestRequestedChangesLeaveHalfOfTheBusToEvaluations(t *testing.T) {
+	m := newMachineWithBus(t)
+	m.put("a")
+	states := []cloudwatch.StateValue{cloudwatch.StateAlarm, cloudwatch.StateOK}
+	for i := range 1000 {
+		m.Must(cloudwatch.SetAlarmState{Transition: m.evaluate("a", states[i%2])})
+	}
+	m.Expect(cloudwatch.SetAlarmState{Transition: m.evaluate("a", cloudwatch.StateAlarm)}, cloudwatch.BusFull)
+	m.record(m.evaluate("a", cloudwatch.StateAlarm))
+	equal(t, m.heldEvents(), 0)
+}

@@ -50,7 +50,11 @@ func (b *Builder) Destination(arn string) trouble.Subject {
 }
 
 // AddBox adds a resource that exists.
-func (b *Builder) AddBox(box Box) { b.node(box.Subject).Box = box }
+func (b *Builder) AddBox(box Box) {
+	n := b.node(box.Subject)
+	box.Owner = cmp.Or(box.Owner, n.Owner)
+	n.Box = box
+}
 
 // AddArrow adds an arrow, unless it leads to the zero Subject. Parallel arrows become one, which is off only if all
 // are, and has a problem if any has.
@@ -75,6 +79,9 @@ func (b *Builder) node(s trouble.Subject) *node {
 	n := b.graph.bySubject[s]
 	if n == nil {
 		n = &node{Box: Box{Subject: s, Missing: true}, index: len(b.graph.nodes)}
+		if s.Type == FunctionSubject { // no policy can name a function, whether or not it exists
+			n.Owner = accountSubject(s.Account)
+		}
 		b.graph.bySubject[s], b.graph.nodes = n, append(b.graph.nodes, n)
 	}
 	return n

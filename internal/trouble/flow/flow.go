@@ -10,8 +10,8 @@ import "holdfast.internal/trouble"
 type Map struct {
 	Boxes  []Box   `json:"boxes"`  // each comes after those that send to it, except in a cycle
 	Arrows []Arrow `json:"arrows"` // between Boxes
-	// Total is the number of boxes that match the query. It is 0 for the surroundings of one resource.
-	Total int `json:"total"`
+	// Omitted counts the boxes that match the filters but do not fit.
+	Omitted int `json:"omitted"`
 	// Incomplete means that an account has more subscriptions, rules or schedules than were examined.
 	Incomplete bool `json:"incomplete"`
 }

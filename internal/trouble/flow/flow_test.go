@@ -99,6 +99,9 @@ func TestLargeFanOutLeavesRoomForOtherPaths(t *testing.T) {
 	if want := "other path topic+9995 !last q0 "; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to start with %q", got, want)
 	}
+	if got := g.Select(flow.Query{Limit: 40, Match: "q", Lists: except(""), Reads: except("")}).Omitted; got != 9994 {
+		t.Errorf("filtered: got %d omitted boxes, want the 9,994 queues", got)
+	}
 	if got := picture(g, flow.Query{Limit: 40, Around: subject("topic")}); !strings.HasPrefix(got, "topic+9962 !last ") {
 		t.Errorf("around the topic: got %q, want 39 of its queues", got)
 	}

@@ -93,3 +93,7 @@ func (l *link) other(n *node) *node {
 	}
 	return l.from
 }
+
+func accountSubject(id string) trouble.Subject {
+	return trouble.Subject{Type: trouble.AccountSubject, Account: id, Name: id}
+}

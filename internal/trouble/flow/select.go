@@ -48,8 +48,8 @@ func (g *Graph) Select(q Query) Map {
 	m := Map{Boxes: []Box{}, Arrows: []Arrow{}}
 	if q.Around == (trouble.Subject{}) {
 		starts := slices.DeleteFunc(slices.Clone(g.nodes), func(n *node) bool { return !s.matches(n) })
-		m.Total = len(starts)
 		s.addAll(starts)
+		m.Omitted = len(slices.DeleteFunc(starts, func(n *node) bool { return s.shown[n] }))
 	} else if n := g.bySubject[q.Around]; n != nil && s.sees(n) {
 		s.addPaths(n, maxBranches)
 		s.addPaths(n, q.Limit)
@@ -60,7 +60,7 @@ func (g *Graph) Select(q Query) Map {
 	}
 	for account := range g.incomplete {
 		if q.Account == "" || q.Account == account {
-			m.Incomplete = m.Incomplete || q.Lists(trouble.Subject{Type: trouble.AccountSubject, Account: account, Name: account})
+			m.Incomplete = m.Incomplete || q.Lists(accountSubject(account))
 		}
 	}
 	return m

@@ -1,6 +1,8 @@
 package eventsadmin
 
 import (
+	"strings"
+
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/targetadmin"
 	"holdfast.internal/internal/trouble/flow"
@@ -11,6 +13,7 @@ import (
 func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
 	buses, targets := allBuses(s.node), targetadmin.Examined(b, facts, trouble.RuleSubject)
 	share := targetadmin.Share(buses, func(b bus) int { return b.Rules })
+	addUnusedDefaultBuses(b, facts)
 	for _, bus := range buses {
 		from := busSubject(bus.BusKey)
 		box := flow.Box{Subject: from, Traffic: flow.Traffic{Name: "events", Total: bus.stats.Events}}
@@ -27,6 +30,18 @@ func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
 			}
 			if left--; left == 0 {
 				break
+			}
+		}
+	}
+}
+
+// addUnusedDefaultBuses adds the default buses that targets name. They exist although allBuses omits them until their
+// first use.
+func addUnusedDefaultBuses(b *flow.Builder, facts *trouble.Facts) {
+	for _, g := range facts.Targets {
+		for i := range g.Targets {
+			if arn := g.Targets[i].ARN; strings.HasSuffix(arn, ":event-bus/"+events.DefaultBus) {
+				b.AddBox(flow.Box{Subject: b.Destination(arn)})
 			}
 		}
 	}

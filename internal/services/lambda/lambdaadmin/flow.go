@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/internal/trouble/flow"
@@ -27,7 +26,6 @@ func (s *service) addFlow(b *flow.Builder, _ *trouble.Facts) {
 	for entry := range strings.SplitSeq(maskedFunctions(s.node.Settings()), ",") {
 		if name, _, ok := strings.Cut(strings.TrimSpace(entry), "="); ok {
 			box := flow.Box{Subject: b.Function(name)}
-			box.Owner = adminapi.Account(box.Account)
 			if total, mapped := invoked[box.Subject]; mapped && stats != nil {
 				box.Traffic = flow.Traffic{Name: "queue messages", Total: total}
 			}
