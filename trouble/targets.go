@@ -139,7 +139,7 @@ func (r *Report) describeGone(sh shell, _ sns.TopicKey, t *targetfacts.Target) (
 	case target.Topic:
 		noun, command = "topic", sh.on("topic", "create", d.Name)
 	case target.Function:
-		noun, fix, command = "function", "Add its URL to the lambda setting", sh.holdfast("function", "list")
+		noun, fix, command = "function", "Add the function in the console or the lambda setting", sh.holdfast("function", "list")
 	}
 	return fmt.Sprintf("The target %s %q does not exist, so deliveries to it fail. %s, or change the target.", noun, d.Name, fix), command
 }
@@ -169,6 +169,6 @@ func (*Report) describeFailing(sh shell, _ sns.TopicKey, t *targetfacts.Target) 
 }
 
 func (*Report) describeNoDeadLetterQueue(sh shell, _ sns.TopicKey, t *targetfacts.Target) (string, string) {
-	return fmt.Sprintf("The target %s has no dead-letter queue, so messages that cannot be delivered are dropped. Set its DeadLetterConfig.",
+	return fmt.Sprintf("The target %s has no dead-letter queue, so messages that cannot be delivered are dropped. Give the target one (DeadLetterConfig).",
 		t.ARN), sh.listTargets(SubjectOfSource(t.SourceARN))
 }

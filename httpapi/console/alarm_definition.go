@@ -77,7 +77,6 @@ func (f *resourceForm) putAlarm(ctx context.Context, a *api, alarm awsObject) er
 // alarmIdentity returns an alarm's values without the defaults that the API fills in.
 func alarmIdentity(a *api, alarm awsObject, groups []fieldGroup) map[string]string {
 	values, queries := alarm.fieldValues(a, groups), memberAs[[]awsObject](alarm["Metrics"])
-	values["Unit"] = alarm.text("Unit")
 	for _, q := range queries {
 		if q["ReturnData"] == true {
 			delete(q, "ReturnData")
@@ -104,7 +103,11 @@ func parseDimensions(_ *api, text string, before any) (any, error) {
 		case kept >= 0:
 			dimensions = append(dimensions, old[kept])
 		case ok:
-			dimensions = append(dimensions, awsObject{"Name": strings.TrimSpace(name), "Value": strings.TrimSpace(value)})
+			name, value = strings.TrimSpace(name), strings.TrimSpace(value)
+			if queue, isURL := queueAt(value); isURL && name == "QueueName" {
+				value = queue.Name
+			}
+			dimensions = append(dimensions, awsObject{"Name": name, "Value": value})
 		case strings.TrimSpace(line) != "":
 			return nil, errors.New("write each dimension as NAME=VALUE on its own line")
 		}

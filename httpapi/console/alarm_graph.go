@@ -3,7 +3,7 @@ package console
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"math"
 	"slices"
 	"strconv"
@@ -48,7 +48,7 @@ func (v *request) graphOf(account, name string) (g alarmGraph) {
 		err = a.cloudWatch(ctx, "GetMetricData", request, &data)
 	}
 	if err != nil && ctx.Err() != nil {
-		err = fmt.Errorf("the metrics could not be read within %s", metricPatience)
+		err = errors.New("reading the metrics timed out")
 	}
 	if g.Problem = err; err == nil && len(data.MetricDataResults) > 0 {
 		g.Title, g.Period = title, age(period.Milliseconds())

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/aws/smithy-go"
 
@@ -15,6 +16,7 @@ import (
 type api struct {
 	*awsclient.Clients
 	lastStatus int
+	inDoubt    bool // an attempt since the last success may have been applied
 }
 
 // api returns AWS clients for an account. Changes must go through resourceForm.serve, which checks the HTTP
@@ -22,13 +24,23 @@ type api struct {
 func (v *request) api(account string) *api {
 	a := &api{}
 	a.Clients = awsclient.New(v.session.Caller.ARNs(), account, !v.session.Caller.QueuePoliciesEnforced, func(r *http.Request) (*http.Response, error) {
+		// The API would wait for a leader, whatever the request's deadline. A node that is leaving still serves requests.
+		if slices.ContainsFunc(v.session.NotReady, func(reason string) bool { return reason != "draining" && reason != "about to be removed" }) {
+			return nil, refusef(http.StatusServiceUnavailable, "this node is not ready (%s)", v.notReady())
+		}
 		response, err := v.session.Do(r)
 		if err == nil {
-			a.lastStatus = response.StatusCode
+			a.observe(response)
 		}
 		return response, err
 	})
 	return a
+}
+
+func (a *api) observe(response *http.Response) {
+	a.lastStatus = response.StatusCode
+	unknown := a.lastStatus >= http.StatusInternalServerError && response.Header.Get("x-holdfast-outcome") != "not-applied"
+	a.inDoubt = unknown || a.inDoubt && a.lastStatus >= http.StatusBadRequest
 }
 
 // routeError converts the error from an AWS action into a RouteError with the HTTP status of the last response.
@@ -36,8 +48,12 @@ func (a *api) routeError(err error) *admin.RouteError {
 	if own, ok := errors.AsType[*admin.RouteError](err); ok {
 		return own
 	}
-	status := max(a.lastStatus, http.StatusBadRequest)
-	return &admin.RouteError{Status: status, Text: awsclient.Cause(err).Error(), OutcomeUnknown: status >= http.StatusInternalServerError}
+	problem := &admin.RouteError{Status: max(a.lastStatus, http.StatusBadRequest), Text: awsclient.Cause(err).Error()}
+	problem.OutcomeUnknown = a.inDoubt && problem.Status >= http.StatusInternalServerError
+	if problem.OutcomeUnknown && strings.Contains(problem.Text, "not applied") { // that is true only of the last attempt
+		problem.Text = "the cluster did not confirm the request"
+	}
+	return problem
 }
 
 // mayCall returns nil if the user may call an action on a resource, and otherwise the reason why not. name is

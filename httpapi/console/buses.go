@@ -216,6 +216,9 @@ func busMatchPage(v *request) error {
 			Source: form.Get("source"), DetailType: form.Get("type"), Detail: typedText(form.Get("detail")), Resources: strings.Fields(form.Get("resources")),
 		}
 		page.Problem = v.ask(page.Ref.route("/match", nil, "after", page.After), page.Event, &page.Matches)
+		if mistake := jsonMistake(page.Event.Detail); mistake != "" && statusOf(page.Problem) == http.StatusBadRequest {
+			page.Problem = refusef(http.StatusBadRequest, "%s Details: %v", mistake, page.Problem)
+		}
 	}
 	status := statusOf(page.Problem)
 	if status >= http.StatusInternalServerError {

@@ -155,6 +155,7 @@ func TestRuleTargetForms(t *testing.T) {
 	s.queue("q")
 	s.queue("q.fifo", "FifoQueue", "true", "ContentBasedDeduplication", "true")
 	s.ordersRule()
+	s.addShip()
 	form := s.get("/rule/targets/add" + ordersRuleQuery)
 	for _, typed := range [][]string{ // the last field is the one to be marked
 		{"Destination", "absent"},
@@ -214,7 +215,8 @@ func TestFindingLeadsToTheRedriveOfARulesTarget(t *testing.T) {
 	s.submit(s.get("/bus/send"+defaultBusQuery), "source", "shop", "type", "marker").want(200)
 	s.awaitText("/buses", `"dead_lettered":1`)
 	s.get(other.page + "/redrive").want(200).lacks("Redrive target")
-	form := s.click(s.click(s.get(dead.page).want(200, "dead-letters"), "Start DLQ redrive"), "Redrive target…").want(200, "the target does not exist")
+	form := s.click(s.click(s.get(dead.page).want(200, "dead-letters"), "Start DLQ redrive"), "Redrive target…").want(200, "the target does not exist", " disabled>Start")
+	s.submit(form).want(409, "the target does not exist")
 	late := s.queue("late")
 	s.submit(form, "rate", "0").want(400).pointsAt(t, "rate")
 	done := s.submit(form).want(200, "Redrive started")

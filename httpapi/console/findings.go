@@ -93,17 +93,17 @@ func (v *request) fixFor(f trouble.Finding) action {
 		return action{Label: "Start DLQ redrive", Path: q.Path("redrive"), Denied: v.may(http.MethodPost, q.Path("redrive"))}
 	case "queue expiring", "queue topic-kept-out", "queue dead-letter-queue-gone", "queue short-visibility",
 		"queue few-receives", "queue size-limit", "queue not-encrypted", "queue no-dead-letter-queue":
-		fix := v.editQueueButton(q)
-		fix.Label = "Edit queue"
-		return fix
+		return relabeled(v.editQueueButton(q), "Edit queue")
+	case "queue deny-not-applied":
+		return action{Label: "Edit mappings", Path: q.Path() + "#mappings", Denied: v.mayChangeMappings("Update", account)}
+	case "alarm alarm-no-subscriber", "alarm alarm-metric-unknown", "alarm blind-alarm":
+		return relabeled(v.editAlarmButton(account, name), "Edit alarm")
 	case "queue paused":
 		return v.pauseButton(q, true)
 	case "queue parked-groups":
 		return action{Label: "View parked groups", Path: q.Path("parked")}
 	case "topic not-encrypted":
-		fix := v.editTopicButton(account, name)
-		fix.Label = "Edit topic"
-		return fix
+		return relabeled(v.editTopicButton(account, name), "Edit topic")
 	case "topic subscribed-queue-gone":
 		fix := queueCreation.button(v)
 		fix.Path, fix.Primary = "/queues/create"+viewQuery{"account": account}.With(), false

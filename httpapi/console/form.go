@@ -12,6 +12,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
+	"holdfast.internal/trouble"
 )
 
 // The kinds of fields.
@@ -36,6 +37,7 @@ type field struct {
 	Required          bool
 	Optional          bool // a number field may be empty
 	ReadOnly          bool
+	MayBeJSON         bool // the API requires JSON in this linesField, at least for some targets
 	Parameter         bool // true if Name is not an AWS attribute or member
 	// Aliases are the words, besides Name, by which the API's error messages refer to the field.
 	Aliases []string
@@ -86,8 +88,14 @@ type resourceForm struct {
 	Problem *admin.RouteError
 	Invalid string   // name of the field that Problem is about, if known
 	Applied []string // changes that succeeded before Problem occurred
+	// Explanation says in plain words what a cryptic Problem means.
+	Explanation string
+
+	Usage *usage     // what depends on the resource that the form deletes
+	Sent  *sentEvent // what the previous submission has sent
 
 	frame     view
+	deletes   trouble.Subject               // the resource whose Usage is shown, if any
 	creates   bool                          // the initial values are proposals, not a stored definition
 	suggester func(*request, *resourceForm) // adds suggestions before the form is shown
 }
@@ -189,20 +197,25 @@ type formInput struct {
 func (f *resourceForm) Input(of field) formInput {
 	input := formInput{field: of, Value: f.Values[of.Name], Original: f.Original[of.Name]}
 	if of.Name == f.Invalid {
-		input.Problem = f.Problem.Text
+		input.Problem = cmp.Or(f.Explanation, f.Problem.Text)
 	}
 	return input
 }
 
-// serve shows the form or, for a POST, submits it. save applies the changes and returns the path to redirect to.
+// serve shows the form or, for a POST, submits it. save applies the changes and returns the path to redirect to, or
+// "" to show the form again.
 func (f *resourceForm) serve(v *request, save func(*api) (string, error)) error {
 	if v.httpRequest.Method == http.MethodPost { // only POST requests have passed the origin (CSRF) check
-		next, problem := f.submit(v, save)
-		if problem == nil {
+		switch next, problem := f.submit(v, save); {
+		case problem != nil:
+			f.Problem, f.frame.Status = problem, problem.Status
+			f.explain(problem)
+		case next != "":
 			return v.redirect(next)
 		}
-		f.Problem, f.frame.Status = problem, problem.Status
-		f.Invalid = cmp.Or(f.Invalid, f.mentionedField(problem))
+	}
+	if f.deletes.Type != "" {
+		f.Usage = v.usageOf(f.deletes)
 	}
 	if f.suggestQueues(v); f.suggester != nil {
 		f.suggester(v, f)

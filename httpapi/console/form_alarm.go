@@ -2,6 +2,8 @@ package console
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 
 	"holdfast.internal/httpapi/console/bodies"
 	"holdfast.internal/internal/services/cloudwatch/cloudwatchadmin"
@@ -18,6 +20,10 @@ func alarmMetricGroup() fieldGroup {
 			{"Maximum", "Maximum"}, {"Sum", "Sum"}, {"Average", "Average"}, {"Minimum", "Minimum"}, {"SampleCount", "Sample count"},
 		}},
 		{Name: "Period", Label: "Period (seconds)", Kind: numberField, Default: "60", Min: 10, Max: secondsPerDay, Help: "The time that one datapoint covers: a multiple of 60."},
+		{
+			Name: "Unit", Label: "Unit", Suggestions: []string{"Bytes", "Count", "Milliseconds", "Percent", "Seconds"},
+			Help: "Usually empty. If set, the alarm ignores datapoints with any other unit.",
+		},
 		{Name: "Dimensions", Label: "Dimensions", Kind: linesField, Type: dimensionsMember, Help: "One NAME=VALUE per line, for example QueueName=orders."},
 	}}
 }
@@ -95,7 +101,7 @@ func createAlarm(v *request) error {
 	f.suggester = (*request).suggestForAlarm
 	return f.serveCreation(v, func(a *api) (string, error) {
 		name, alarm := f.value("AlarmName"), awsObject{}
-		if err := f.overlay(a, alarm, f.Groups); err != nil {
+		if err := v.changeAlarmDefinition(a, f, alarm); err != nil {
 			return "", err
 		}
 		return donePath("alarm", "created", alarmSubject(f.Account, name)), f.putNew(v.httpRequest.Context(), a, alarm, newObject{
@@ -103,6 +109,20 @@ func createAlarm(v *request) error {
 			field: "AlarmName", taken: "an alarm named " + name + " already exists",
 		})
 	})
+}
+
+// changeAlarmDefinition copies the fields that the user changed to an alarm, and checks the topics that it gains.
+func (v *request) changeAlarmDefinition(a *api, f *resourceForm, alarm awsObject) error {
+	before := maps.Clone(alarm)
+	err := f.overlay(a, alarm, f.Groups)
+	for _, name := range alarmActionMembers {
+		for _, topic := range memberAs[[]string](alarm[name]) {
+			if err == nil && !slices.Contains(memberAs[[]string](before[name]), topic) {
+				err = v.requireDestination(a, f, name, topic)
+			}
+		}
+	}
+	return err
 }
 
 func alarmCrumbs(account, name string) []crumb {
@@ -129,7 +149,7 @@ func editAlarm(v *request) error {
 			if math && f.value("Metrics") == "" && f.changed("Metrics") {
 				return f.reject("Metrics", "an alarm on metric math needs queries")
 			}
-			return f.overlay(a, alarm, f.Groups)
+			return v.changeAlarmDefinition(a, f, alarm)
 		},
 	})
 }

@@ -45,6 +45,7 @@ func (s *site) pressDirect(p *page, label string) *page {
 func TestCreateAlarmFromAQueueOrTopic(t *testing.T) {
 	s := newSiteWith(t, services.All())
 	s.sns("CreateTopic", "Name", "news")
+	s.sns("CreateTopic", "Name", "other")
 	s.click(s.get(newsPath), "Create alarm").want(200, "TopicName=news", `value="AWS/SNS"`, `"Sum" selected`)
 	form := s.click(s.get(s.queue("orders").page), "Create alarm").want(200, `<option value="news">`, `<option value="ApproximateAgeOfOldestMessage">`)
 	typed := []string{"AlarmName", "<i>", "Threshold", "0.5", "AlarmActions", "news, other"}

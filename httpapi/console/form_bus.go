@@ -72,6 +72,7 @@ func deleteBus(v *request) error {
 	}
 	f := formBehind(v.deleteBusButton(b), "Delete event bus "+b.Name, b.Account, b.crumbs())
 	f.Intro = "Events that applications send to a deleted bus are accepted and dropped. Deliveries from rules and schedules that target it fail."
+	f.deletes = b.subject()
 	if bus.Rules > 0 && f.Denied == nil {
 		f.Denied = refusef(http.StatusConflict, "the bus has %s, which you must delete first", plural(bus.Rules, "rule"))
 	}

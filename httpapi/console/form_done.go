@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -14,9 +13,9 @@ import (
 // What donePage can report. It displays no free text from its URL, which anyone can craft.
 var (
 	doneNouns = []string{
-		"queue", "topic", "subscription", "bus", "rule", "target", "event", "schedule", "schedule group", "alarm", "alarm actions", "mapping", "function", "redrive",
+		"queue", "topic", "subscription", "bus", "rule", "target", "schedule", "schedule group", "alarm", "alarm actions", "mapping", "function", "redrive",
 	}
-	doneVerbs = []string{"created", "pending", "updated", "enabled", "disabled", "deleted", "sent", "started", "added", "removed", "unchanged"}
+	doneVerbs = []string{"created", "pending", "updated", "enabled", "disabled", "deleted", "started", "added", "removed", "unchanged"}
 )
 
 // doneDetails has the texts that name a queue or topic, and the buttons that lead on to a page below it.
@@ -28,6 +27,7 @@ var doneDetails = map[string]struct{ text, label, page string }{
 	"subscription created": {"Subscribed the endpoint to NAME.", "Publish message", "/publish"},
 	"subscription pending": {text: "Subscribed the endpoint to NAME. Delivery starts after the endpoint confirms the subscription."},
 	"subscription updated": {text: "Saved the changes to the subscription."},
+	"mapping created":      {"The mapping consumes the queue NAME.", "Send message", "/send"},
 }
 
 // resourceKinds describes the types of resources that have pages.
@@ -76,6 +76,24 @@ func isQueueOrTopic(s trouble.Subject) bool {
 	return (s.Type == trouble.QueueSubject || s.Type == trouble.TopicSubject) && isDigits(s.Account) && sns.ValidateTopicName(s.Name, sns.IsFIFO(s.Name)) == nil
 }
 
+// nextStep returns what to do after creating a resource that is useless by itself, or "".
+func (v *request) nextStep(change string, s trouble.Subject) (advice string, step action) {
+	switch change {
+	case "bus created":
+		return "Events reach no target until the bus has a rule.", v.createRuleButton(busRef{s.Account, s.Name})
+	case "rule created":
+		return "The rule delivers nothing until it has a target.", v.addTargetButton(ruleRef{nestedRefOf(s)})
+	case "schedule group created":
+		step = v.createScheduleButton()
+		step.Path = "/schedules/create" + viewQuery{"account": s.Account, "group": s.Name}.With()
+		return "You can now create schedules in the group.", step
+	case "function added":
+		step = action{Label: "Create mapping", Path: "/mappings/create" + viewQuery{"function": s.Name}.With(), Denied: v.mayChangeMappings("Create", "")}
+		return "To invoke it, map a queue to it, or make it the target of a rule or schedule.", step
+	}
+	return "", action{}
+}
+
 func (v *request) renderDone(noun, verb string, next trouble.Subject) error {
 	kind, known := resourceKinds[next.Type]
 	if !known || !slices.Contains(doneNouns, noun) || !slices.Contains(doneVerbs, verb) {
@@ -83,15 +101,16 @@ func (v *request) renderDone(noun, verb string, next trouble.Subject) error {
 	}
 	title, link := capitalized(noun)+" "+verb, action{Label: "View " + kind.noun, Path: subjectPath(next), Primary: true}
 	frame := view{Template: "done.html", Title: title, Section: kind.section}
-	text, buttons := title+".", actionBar{link}
+	text, buttons := "", actionBar{link}
+	advice, step := v.nextStep(noun+" "+verb, next)
 	switch details := doneDetails[noun+" "+verb]; {
 	case next.Name == "":
 		buttons[0].Label, buttons[0].Path = "View "+kind.plural, pathOf(kind.section)
-	case noun == "rule" && verb == "created": // a rule is useless without a target
-		link.Primary = false
-		buttons = actionBar{v.addTargetButton(ruleRef{nestedRefOf(next)}), link}
+	case advice != "":
+		step.Primary, link.Primary = true, false
+		text, buttons = advice, actionBar{step, link}
 	case isQueueOrTopic(next):
-		text = cmp.Or(strings.Replace(details.text, "NAME", next.Name, 1), text)
+		text = strings.Replace(details.text, "NAME", next.Name, 1)
 		frame.Crumbs = []crumb{{capitalized(kind.section), pathOf(kind.section)}, {next.Name, link.Path}}
 		if details.label != "" {
 			buttons = append(buttons, action{Label: details.label, Path: link.Path + details.page})

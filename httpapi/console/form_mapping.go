@@ -91,6 +91,7 @@ func createMapping(v *request) error {
 		if err := f.overlay(a, request, f.Groups); err != nil {
 			return "", err
 		}
+		f.Values["Queue"] = queueMember.show(a, request["EventSourceArn"]) // it may have been a URL or an ARN
 		if origin.Type == flow.FunctionSubject {
 			origin.Name = f.value("FunctionName")
 		} else {

@@ -31,10 +31,12 @@ var (
 			return utc(int64(math.Round(memberAs[float64](seconds) * 1000))).Format(time.RFC3339Nano)
 		},
 		parse: func(_ *api, text string, _ any) (any, error) {
-			if at, err := time.Parse(time.RFC3339, text); err == nil {
-				return float64(at.UnixMilli()) / 1000, nil
+			for _, layout := range []string{time.RFC3339, time.DateOnly} {
+				if at, err := time.Parse(layout, text); err == nil {
+					return float64(at.UnixMilli()) / 1000, nil
+				}
 			}
-			return nil, errors.New("expected a date and time such as 2030-01-31T09:00:00Z or 2030-01-31T09:00:00+01:00")
+			return nil, errors.New("expected a date such as 2030-01-31, or a date and time such as 2030-01-31T09:00:00Z or 2030-01-31T09:00:00+01:00")
 		},
 	}
 	// queueMember is a queue's ARN, which the field shortens to the name within the account.

@@ -12,6 +12,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/services/sqs/sqsdraft"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )
@@ -144,12 +145,21 @@ func changedQueueAttributes(a *api, f *resourceForm, fifo bool) map[string]strin
 	return attributes
 }
 
-// queueARN returns the ARN of a queue given by name or by ARN.
+// queueARN returns the ARN of a queue given by name, URL or ARN.
 func (a *api) queueARN(queue string) string {
+	if key, ok := queueAt(queue); ok {
+		return a.Scope.Queue(key)
+	}
 	if strings.HasPrefix(queue, "arn:") {
 		return queue
 	}
 	return a.QueueARN(queue)
+}
+
+// queueAt returns the queue that text names, if it is a queue's URL.
+func queueAt(text string) (arns.Key, bool) {
+	key, ok := sqsdraft.ParseQueueURL(text)
+	return arns.Key{Account: key.Account, Name: key.Name}, ok && key.Account != ""
 }
 
 // queueName returns the name in an ARN if the queue is in this account and region.

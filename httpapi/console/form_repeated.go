@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 )
 
 // Without scripts, a double click submits a form twice, and the browser shows the response to the second request. That
@@ -43,6 +45,21 @@ func (a *api) unlessRepeated(err error, done func() bool) error {
 func (f *resourceForm) openedBefore(createdMS int64) bool {
 	opened, _ := strconv.ParseInt(f.Hidden["opened"], 10, 64)
 	return createdMS > opened
+}
+
+// confirmContents records in a confirmation what is deleted along with the resource. It returns the error for a
+// submission whose page lacked any of that. It must follow load. The keys must not contain spaces.
+func (f *resourceForm) confirmContents(v *request, noun string, keys []string) error {
+	name := noun + "s"
+	if f.Hidden == nil {
+		f.Hidden = map[string]string{}
+	}
+	f.Hidden[name] = strings.Join(keys, " ")
+	confirmed := strings.Fields(v.httpRequest.PostFormValue(name))
+	if slices.ContainsFunc(keys, func(key string) bool { return !slices.Contains(confirmed, key) }) {
+		return refusef(http.StatusConflict, "another %s was added after this page was loaded, and would be deleted too; review the page and confirm again", noun)
+	}
+	return nil
 }
 
 // newObject describes how to create a resource with an action that would also replace an existing one.

@@ -2,8 +2,6 @@ package console
 
 import (
 	"context"
-	"net/http"
-	"slices"
 	"strings"
 
 	"holdfast.internal/internal/services/eventbridge/events"
@@ -103,17 +101,17 @@ func deleteRule(v *request, r ruleRef) error {
 	for _, t := range rule.Targets {
 		ids, pending = append(ids, t.ID), pending+t.Pending
 	}
-	f.Intro, f.Hidden = "The rule has no targets, so nothing else is deleted.", map[string]string{"targets": strings.Join(ids, " ")}
+	f.Intro = "The rule has no targets, so nothing else is deleted."
+	unconfirmed := f.confirmContents(v, "target", ids)
 	if len(ids) > 0 {
 		f.Intro = "This also removes " + plural(len(ids), "target") + ": " + strings.Join(ids, ", ") + ". " + targetLossText(pending)
 	}
 	return f.serve(v, func(a *api) (string, error) {
 		ctx, confirmed := v.httpRequest.Context(), strings.Fields(v.httpRequest.PostFormValue("targets"))
 		switch {
-		case f.Denied != nil: // the user may still be allowed to remove the targets
-			return "", refusef(http.StatusForbidden, "%v", f.Denied)
-		case slices.ContainsFunc(ids, func(id string) bool { return !slices.Contains(confirmed, id) }):
-			return "", refusef(http.StatusConflict, "the rule got another target after this page was loaded")
+		case f.Denied != nil: // keep the targets, which the user may be allowed to remove, and let the API deny and audit
+		case unconfirmed != nil:
+			return "", unconfirmed
 		case len(confirmed) > 0:
 			if err := r.removeTargets(ctx, a, confirmed...); err != nil {
 				return "", err

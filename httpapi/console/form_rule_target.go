@@ -18,7 +18,10 @@ var ruleTargetGroups = []fieldGroup{
 	{Legend: "Target", Fields: destinationFields},
 	targetFailureGroup,
 	{Legend: "Input (instead of the whole event)", Folded: true, Fields: []field{
-		{Name: "Input", Label: "Constant input", Kind: linesField, Help: "JSON to send. Set only one of the constant input, the input path and the input template."},
+		{
+			Name: "Input", Label: "Constant input", Kind: linesField, MayBeJSON: true,
+			Help: "JSON to send. Set only one of the constant input, the input path and the input template.",
+		},
 		{Name: "InputPath", Label: "Input path", Help: "The part of the event to send, for example $.detail."},
 		{
 			Name: "InputPathsMap", Label: "Template variables", Kind: documentField, Help: `The input transformer's paths, for example {"id": "$.detail.id"}.`,

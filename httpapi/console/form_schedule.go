@@ -22,13 +22,13 @@ var (
 		{Name: "ActionAfterCompletion", Label: "After the last occurrence", Kind: choiceField, Default: "NONE", Choices: []choice{
 			{"NONE", "Keep the schedule"}, {"DELETE", "Delete the schedule"},
 		}},
-		{Name: "StartDate", Label: "Start date", Type: timeMember, Help: "Optional. For example 2030-01-31T09:00:00Z, or with an offset such as +01:00."},
+		{Name: "StartDate", Label: "Start date", Type: timeMember, Help: "Optional. For example 2030-01-31 (which means 00:00 UTC) or 2030-01-31T09:00:00+01:00."},
 		{Name: "EndDate", Label: "End date", Type: timeMember, Help: "Optional. A one-time schedule ignores both dates."},
 	}}
 
 	scheduleTargetGroups = []fieldGroup{
 		{Legend: "Target", Fields: append(slices.Clone(destinationFields), field{
-			Name: "Input", Label: "Input", Kind: linesField,
+			Name: "Input", Label: "Input", Kind: linesField, MayBeJSON: true,
 			Help: "Optional. The message to send, or the request of a universal target. If empty, the target receives a Scheduled Event.",
 		})},
 		{Legend: "Event (for an event bus as the target)", Folded: true, Fields: []field{

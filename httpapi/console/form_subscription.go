@@ -71,13 +71,17 @@ func createSubscription(v *request) error {
 	return f.serve(v, func(a *api) (string, error) {
 		protocol, endpoint := f.value("Protocol"), f.value("Endpoint")
 		if protocol == "sqs" {
-			if arn, _ := arns.Parse(endpoint); arn.Service != "sqs" && !sqs.ValidQueueName(endpoint) {
+			if arn, _ := arns.Parse(a.destinationARN("", endpoint)); arn.Service != "sqs" && !sqs.ValidQueueName(endpoint) {
 				return "", f.reject("Endpoint",
-					"the protocol SQS needs a queue name or ARN as the endpoint; for a webhook URL, email address or function, choose the matching protocol")
+					"the protocol SQS needs a queue name, URL or ARN as the endpoint; for a webhook URL, email address or function, choose the matching protocol")
 			}
 			endpoint = a.queueARN(endpoint)
 			if err := v.prepareQueue(a, f, endpoint, t.ARN); err != nil {
 				return "", f.blame("Endpoint", err)
+			}
+		} else if protocol == "lambda" {
+			if err := v.requireDestination(a, f, "Endpoint", endpoint); err != nil {
+				return "", err
 			}
 		}
 		attributes, err := v.changedSubscriptionAttributes(a, f, t.ARN)
@@ -190,7 +194,7 @@ func (v *request) changedSubscriptionAttributes(a *api, f *resourceForm, topicAR
 // the subscription changes, so that no message is rejected in between.
 func (v *request) prepareQueue(a *api, f *resourceForm, queueARN, topicARN string) error {
 	name, own := a.queueName(queueARN)
-	if !own || f.value("AllowTopic") != "true" {
+	if !own || f.value("AllowTopic") != "true" || f.Denied != nil { // a denied form must not change the queue's policy
 		return nil
 	}
 	allowed, err := a.PrepareQueue(v.httpRequest.Context(), name, topicARN)

@@ -1,12 +1,14 @@
 package console
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
 // placeholderRole is the RoleArn of new targets. Holdfast has no roles, but a schedule must name one, and a rule's
@@ -20,7 +22,7 @@ var (
 			{"queue", "Queue"}, {"topic", "Topic"}, {"bus", "Event bus"}, {"function", "Function"}, {"arn", "Any, by ARN"},
 		}},
 		{
-			Name: "Destination", Label: "Name or ARN", Kind: queueField, Parameter: true, Required: true, Help: "An ARN overrides the target type.",
+			Name: "Destination", Label: "Name or ARN", Kind: queueField, Parameter: true, Required: true, Help: "An ARN or a queue URL overrides the target type.",
 			Aliases: []string{"Arn", "deduplication", "Target EventBus", "FIFO topic", "universal target", "A target in", "A target of", "API destination"},
 		},
 		{
@@ -44,11 +46,14 @@ var (
 	}}
 )
 
-// destinationARN returns the ARN for a name of the given target type. It returns anything else unchanged.
+// destinationARN returns the ARN for a name of the given target type, or for a queue's URL. It returns
+// anything else unchanged.
 func (a *api) destinationARN(kind, name string) string {
 	key := arns.Key{Account: a.Account, Name: name}
-	switch {
+	switch queue, isURL := queueAt(name); {
 	case strings.HasPrefix(name, "arn:"):
+	case isURL:
+		return a.Scope.Queue(queue)
 	case kind == "queue":
 		return a.Scope.Queue(key)
 	case kind == "topic":
@@ -95,17 +100,36 @@ func (v *request) changeTarget(a *api, f *resourceForm, t awsObject, groups []fi
 	return f.overlay(a, t, groups)
 }
 
-// requireDestination rejects a queue, topic or bus that the user can see does not exist. The API accepts it, and then
-// every delivery fails.
+// requireDestination rejects a destination that does not exist. The API accepts it, and then every delivery fails.
 func (v *request) requireDestination(a *api, f *resourceForm, field, arn string) error {
+	if missing := v.missingDestination(a, arn); missing != "" && f.Denied == nil { // the API denies and audits
+		return f.reject(field, "%s; create it first", missing)
+	}
+	return nil
+}
+
+// missingDestination says that a queue, topic, bus or function does not exist, if the user can see that. It returns ""
+// otherwise.
+func (v *request) missingDestination(a *api, arn string) string {
 	kind, name := a.destinationOf(arn)
 	route := map[string]string{
 		"queue": pathOf("queues", a.Account, name), "topic": pathOf("topics", a.Account, name), "bus": busRef{a.Account, name}.route("", nil, "limit", 1),
+		"function": "/functions",
 	}[kind]
-	if route != "" && v.may(http.MethodGet, route) == nil && isMissing(v.get(route, nil)) {
-		return f.reject(field, "the %s %.80q does not exist; create it first", kind, name)
+	if route == "" || v.may(http.MethodGet, route) != nil {
+		return ""
 	}
-	return nil
+	var missing bool
+	if kind == "function" {
+		var list lambdaadmin.FunctionList // also empty for a user who may not see the functions
+		missing = v.get(route, &list) == nil && (len(list.Functions) > 0 || v.session.Caller.Operator) && newFunctionRow(list, name).Entry == nil
+	} else {
+		missing = isMissing(v.get(route, nil))
+	}
+	if !missing {
+		return ""
+	}
+	return fmt.Sprintf("the %s %.80q does not exist", kind, name)
 }
 
 // targetLossText says what is lost with the targets of a rule or schedule.

@@ -48,16 +48,37 @@ func deleteTopic(v *request) error {
 	}
 	f.Intro += "Subscribed queues keep the messages that they already have."
 	f.load(v, nil)
+	f.deletes = t.subject()
+	subscriptions, err := v.subscriptionKeys(t)
+	if unlessMissing(err) != nil {
+		return err
+	}
+	unconfirmed := f.confirmContents(v, "subscription", subscriptions)
 	return f.serve(v, func(a *api) (string, error) {
 		switch {
 		case f.value("Confirmation") != t.Name:
 			return "", f.reject("Confirmation", "the name you entered does not match the topic name")
 		case !gone && f.Hidden["created"] != created:
 			return "", refusef(http.StatusConflict, "the topic was deleted and recreated after this page was loaded")
+		case unconfirmed != nil:
+			return "", unconfirmed
 		}
 		_, err := a.SNS.DeleteTopic(v.httpRequest.Context(), &awssns.DeleteTopicInput{TopicArn: new(a.Scope.Topic(arns.Key{Account: t.Account, Name: t.Name}))})
 		return donePath("topic", "deleted", topicSubject("", "")), err
 	})
+}
+
+// subscriptionKeys identifies a topic's first subscriptions, and stands for any others by their number.
+func (v *request) subscriptionKeys(t shownTopic) (keys []string, err error) {
+	var list admin.TopicSubscriptions
+	err = v.get(pathOf("topics", t.Account, t.Name, "subscriptions")+viewQuery{}.With("limit", topicRows), &list)
+	for _, s := range list.Subscriptions {
+		keys = append(keys, contentKey(s.ARN, s.Endpoint))
+	}
+	if list.Next != "" {
+		keys = append(keys, strconv.Itoa(list.Topic.Confirmed+list.Topic.Pending))
+	}
+	return keys, err
 }
 
 var errUnconfirmed = refusef(http.StatusBadRequest, "a subscription cannot be deleted while it is pending confirmation")

@@ -31,6 +31,12 @@ func functionSubject(name string) trouble.Subject {
 	return trouble.Subject{Type: flow.FunctionSubject, Name: name}
 }
 
+// functionBox returns a function's subject on the map, which does not tell versions and aliases apart.
+func (v *request) functionBox(name string) trouble.Subject {
+	unqualified, _, _ := strings.Cut(name, ":")
+	return trouble.Subject{Type: flow.FunctionSubject, Account: v.session.Caller.Account, Name: unqualified}
+}
+
 // functionRow is a function in the list or on its own page. It need not be configured.
 type functionRow struct {
 	Name     string
@@ -127,8 +133,7 @@ func functionPage(v *request) error {
 		Operator bool
 		Flow     *flowView
 	}{row, v.mappingCard(list.Mappings, viewQuery{"function": row.Name}, cells), actionBar{v.addFunctionButton(row.Name)}, v.session.Caller.Operator, nil}
-	unqualified, _, _ := strings.Cut(row.Name, ":")
-	if page.Flow, err = v.neighborhood(trouble.Subject{Type: flow.FunctionSubject, Account: v.session.Caller.Account, Name: unqualified}); err != nil {
+	if page.Flow, err = v.neighborhood(v.functionBox(row.Name)); err != nil {
 		return err
 	}
 	if row.HasOwnEntry() {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/trouble"
 )
 
 // wipe is a purge or a queue deletion. Both remove all messages, so the user must type the queue's name to confirm.
@@ -24,6 +25,7 @@ type wipeForm struct {
 	wipe
 	Messages int
 	Topics   admin.QueueTopics
+	Usage    *usage
 }
 
 func (w wipe) page(v *request) error { return w.show(v, nil) }
@@ -38,6 +40,7 @@ func (w wipe) show(v *request, problem error) error {
 	if err := v.get(v.queueRef().Path("topics"), &form.Topics); err != nil {
 		return err
 	}
+	form.Usage = v.usageOf(queueSubject(c.Queue.Account, c.Queue.Name), trouble.QueueSubject, trouble.TopicSubject)
 	return v.renderWrite("purge.html", w.title, form, problem)
 }
 

@@ -87,7 +87,15 @@ func deleteScheduleGroup(v *request) error {
 	}
 	f.Intro = "The group has " + count + ". Deleting it deletes every schedule in it and drops their pending deliveries. " +
 		"Their dead letters can no longer be redriven to their targets."
+	var names []string
+	for _, s := range list.Items {
+		names = append(names, s.Name)
+	}
+	unconfirmed := f.confirmContents(v, "schedule", names)
 	return f.serve(v, func(a *api) (string, error) {
+		if unconfirmed != nil {
+			return "", unconfirmed
+		}
 		err := a.REST(v.httpRequest.Context(), http.MethodDelete, pathOf("schedule-groups", name), nil, nil)
 		return donePath("schedule group", "deleted", trouble.Subject{Type: trouble.ScheduleGroupSubject}), unlessMissing(err)
 	})

@@ -56,6 +56,7 @@ func TestSchedulePageListsTheNextOccurrences(t *testing.T) {
 func TestScheduleAndGroupForms(t *testing.T) {
 	s := newSiteWith(t, services.All())
 	s.queue("q")
+	s.addShip()
 	groupForm := s.click(s.click(s.get("/schedules"), "Schedule groups"), "Create group")
 	s.submit(groupForm, "Name", "a/b").want(400).pointsAt(t, "Name")
 	s.submit(groupForm, "Name", "jobs").want(200)
@@ -75,7 +76,7 @@ func TestScheduleAndGroupForms(t *testing.T) {
 		{"Destination", "absent"},
 		{"TargetType", "bus", "Destination", "default", "Source", ""},
 		{"TargetType", "bus", "Destination", "default", "Source", "shop", "DetailType", ""},
-		{"TargetType", "function", "Input", "text"},
+		{"TargetType", "function", "Destination", "ship", "Input", "text"},
 	} {
 		s.submit(form, append(valid, typed...)...).pointsAt(t, typed[len(typed)-2])
 	}

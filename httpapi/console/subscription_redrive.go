@@ -29,8 +29,20 @@ func subscriptionRedrivePage(v *request) error {
 	}
 	r := &subscriptionRedrive{ARN: t.ARN + ":" + sub.ID, TopicPath: t.Path, Rate: strconv.Itoa(redriveRate), MaxRate: admin.MaxRedriveRate}
 	route := pathOf("subscriptions", r.ARN, "redrive")
+	var obstacle error
+	if r.Denied = v.may(http.MethodPost, route); r.Denied == nil && !v.polled() {
+		if s, err := v.findSubscription(t, r.ARN); err == nil {
+			if missing := v.missingDestination(v.api(t.Account), s.Endpoint); missing != "" {
+				obstacle = stillFailing(missing)
+			}
+		}
+		r.Denied = obstacle
+	}
 	if v.httpRequest.Method == http.MethodPost {
-		if r.Problem = v.startSubscriptionRedrive(route); r.Problem == nil {
+		if r.Problem = obstacle; obstacle == nil {
+			r.Problem = v.startSubscriptionRedrive(route)
+		}
+		if r.Problem == nil {
 			return v.redirect(sub.Path("redrive"))
 		}
 		if statusOf(r.Problem) >= http.StatusInternalServerError {
@@ -41,7 +53,6 @@ func subscriptionRedrivePage(v *request) error {
 	if err := v.get(route, &r.Progress); err != nil {
 		return err
 	}
-	r.Denied = v.may(http.MethodPost, route)
 	r.Cancel = "holdfast topic redrive --cancel " + r.ARN + " --admin " + v.adminArgument()
 	r.cells = map[string]string{
 		"status": redriveStatus(&r.Progress), "moved": number(r.Progress.Moved), "skipped": number(r.Progress.Skipped), "foreign": number(r.Progress.Foreign),

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -67,31 +68,36 @@ func redriveSchedule(v *request, s scheduleRef) error {
 
 func (v *request) serveTargetRedrive(title string, source trouble.Subject, t targetadmin.Target, parents []crumb) error {
 	f := formBehind(action{Label: "Start redrive"}, title, source.Account, parents)
+	var obstacle error
 	switch {
 	case t.DeadLetterARN == "":
-		f.Denied = refusef(http.StatusConflict, "the target has no dead-letter queue")
+		obstacle = refusef(http.StatusConflict, "the target has no dead-letter queue")
 	case t.Subscription == "":
-		f.Denied = refusef(http.StatusConflict, "the schedule has no dead letters")
+		obstacle = refusef(http.StatusConflict, "the schedule has no dead letters")
 	default:
 		f.Denied = v.redriveTargetButton(source, t.Subscription).Denied
 		f.Intro = "The redrive delivers this target's dead letters from " + destinationLink(t.DeadLetterARN).Text + " to " + destinationLink(t.ARN).Text +
-			". Other messages stay in the dead-letter queue."
-		if t.Problem != "" {
-			f.Intro += " Deliveries still fail, because " + t.Problem + ". Fix that first."
-		} else {
-			f.Intro += " Messages that fail again are dead-lettered again."
+			". Other messages stay in the dead-letter queue. Messages that fail again are dead-lettered again."
+		if t.Problem != "" && f.Denied == nil { // the route denies and audits
+			obstacle = stillFailing(t.Problem)
 		}
 	}
+	f.Denied = cmp.Or(f.Denied, obstacle)
 	f.Groups = []fieldGroup{{Legend: "Redrive", Fields: []field{
 		{Name: "rate", Label: "Maximum rate (messages per second)", Kind: numberField, Default: strconv.Itoa(redriveRate), Min: 1, Max: admin.MaxRedriveRate},
 	}}}
 	f.load(v, nil)
 	return f.serve(v, func(*api) (string, error) {
-		if t.DeadLetterARN == "" || t.Subscription == "" {
-			return "", f.Denied
+		if obstacle != nil {
+			return "", obstacle
 		}
 		return donePath("redrive", "started", source), v.startSubscriptionRedrive(targetRedriveRoute(t.Subscription))
 	})
+}
+
+// stillFailing returns the error for a redrive of which every delivery would fail.
+func stillFailing(cause string) error {
+	return refusef(http.StatusConflict, "every delivery would fail again, because %s; fix that first, then reload this page", cause)
 }
 
 // redrivableTarget is a target on the redrive page of its dead-letter queue.
@@ -113,15 +119,18 @@ func (v *request) deadLetterTargets(q queueRef) (found []redrivableTarget, err e
 
 // targetFixFor returns the form that fixes a finding about a rule or schedule, or the zero action.
 func (v *request) targetFixFor(f trouble.Finding) action {
+	if fix := v.causeFixFor(f); fix.Path != "" && fix.Denied == nil {
+		return fix
+	}
 	n := nestedRefOf(f.Subject)
 	switch string(f.Subject.Type) + " " + f.Kind {
 	case "rule rule-never-matches":
 		return n.button(v, "Edit rule", "/rule/edit", "events:PutRule")
-	case "rule target-gone", "rule dead-letter-queue-gone", "rule no-target-dead-letter-queue":
+	case "rule target-gone", "rule target-denied", "rule dead-letter-queue-gone", "rule no-target-dead-letter-queue":
 		fix := n.button(v, "Edit targets", "/rule", "events:PutTargets")
 		fix.Path += "#targets"
 		return fix
-	case "schedule target-gone", "schedule dead-letter-queue-gone", "schedule no-target-dead-letter-queue":
+	case "schedule target-gone", "schedule target-denied", "schedule dead-letter-queue-gone", "schedule no-target-dead-letter-queue":
 		return n.button(v, "Edit schedule", "/schedule/edit", "scheduler:UpdateSchedule")
 	case "schedule schedule-failed":
 		if !strings.Contains(f.Text, "schedule redrive") { // the occurrence was lost

@@ -101,7 +101,7 @@ func TestEveryNodeShowsTheLeadersMappings(t *testing.T) {
 
 	command(t, 0, "settings", "set", "lambda", "", "--admin", nodes[0].Admin)
 	for _, s := range nodes {
-		awaitPage(t, s.Admin+"/trouble?fresh=true", "does not invoke ship: the function is not in the lambda setting")
+		awaitPage(t, s.Admin+"/trouble?fresh=true", "does not invoke ship: the function has no URL")
 	}
 	nodes[0].stop()
 	nodes[1].stop()

@@ -31,7 +31,7 @@ test("a queue's page follows the calls of its event source mapping", async ({ pa
   await node.command("settings", "set", "lambda", "");
   await expect(cells.first()).toHaveText("Enabled (stalled: no-url)");
   await page.reload();
-  await expect(page.getByText(/does not invoke ship: the function is not in the lambda setting/)).toBeVisible();
+  await expect(page.getByText(/does not invoke ship: the function has no URL/)).toBeVisible();
   await expectAccessible(page);
   await picture(page, "queue-mappings");
   await page.setViewportSize(narrow);

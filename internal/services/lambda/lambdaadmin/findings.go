@@ -107,7 +107,7 @@ func stalled(m lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) (t
 	case stats.Stall == lambdaworker.StallNoQueue:
 		cause = "the queue does not exist. Create the queue again, or delete the mapping."
 	case stats.Stall == lambdaworker.StallNoURL:
-		cause = "the function is not in the lambda setting. Add its URL there, or delete the mapping."
+		cause = "the function has no URL. Add the function in the console or the lambda setting, or delete the mapping."
 	case stats.Stall == lambdaworker.StallUnreachable && now.Sub(since) >= unreachableTimeout:
 		cause = "the function is unreachable. Messages stay in the queue, and the mapping resumes when the function responds."
 	default:

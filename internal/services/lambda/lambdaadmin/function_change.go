@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/cluster"
 	"holdfast.internal/delivery"
 	"holdfast.internal/raftfsm"
 )
@@ -21,7 +22,7 @@ type FunctionURL struct {
 // functionChange changes one entry of the lambda setting. Clients cannot do that by replacing the whole setting,
 // because they read it with the passwords masked.
 type functionChange struct {
-	Method    string // POST adds the function, PUT changes its URL, and DELETE removes it
+	Method    string // POST adds the function, PUT changes its URL, DELETE removes it, and GET changes nothing
 	Name, URL string
 }
 
@@ -31,7 +32,7 @@ type rejection struct {
 	Text   string
 }
 
-var errLeaderSilent = errors.New("the leader did not respond, or runs an older version of Holdfast")
+var errLeaderSilent = errors.New("the leader did not respond")
 
 func (s *service) changeFunction(w http.ResponseWriter, r *http.Request) {
 	var body FunctionURL
@@ -45,9 +46,9 @@ func (s *service) changeFunction(w http.ResponseWriter, r *http.Request) {
 		s.port.Fail(w, err)
 		return
 	}
-	switch rejected, err := s.changeOnLeader(r.Context(), functionChange{r.Method, r.PathValue("name"), body.URL}); {
+	switch rejected, err := s.change(r.Context(), functionChange{r.Method, r.PathValue("name"), body.URL}); {
 	case err != nil:
-		s.port.Fail(w, errLeaderSilent)
+		s.port.Fail(w, err)
 	case rejected.Status == http.StatusServiceUnavailable:
 		s.port.Fail(w, errors.New(rejected.Text))
 	case rejected.Status != 0:
@@ -58,9 +59,28 @@ func (s *service) changeFunction(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// change runs c on the leader. A failed query does not tell whether it ran, so a harmless one goes first.
+func (s *service) change(ctx context.Context, c functionChange) (rejection, error) {
+	switch _, err := s.changeOnLeader(ctx, functionChange{Method: http.MethodGet}); {
+	case errors.Is(err, cluster.ErrNoLeader): // the caller has just reached a leader, which therefore lacks the query
+		return rejection{http.StatusConflict, "the leader runs an older version of Holdfast, which cannot change single functions; " +
+			"upgrade all nodes, or try again if the leader has just changed"}, nil
+	case err != nil: // its text may contain the leader's address
+		return rejection{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, errLeaderSilent)
+	}
+	rejected, err := s.changeOnLeader(ctx, c)
+	if err != nil {
+		return rejected, errLeaderSilent
+	}
+	return rejected, nil
+}
+
 // changeLocally reads, changes and writes the setting. SetSetting has no precondition, so all nodes run this on the
 // leader, whose lock keeps concurrent changes from overwriting each other.
 func (s *service) changeLocally(c functionChange) rejection {
+	if c.Method == http.MethodGet {
+		return rejection{}
+	}
 	s.changing.Lock()
 	defer s.changing.Unlock()
 	ctx := context.Background() // the node applies its request timeout

@@ -33,7 +33,7 @@ func TestWhenAMappingIsStalled(t *testing.T) {
 		{"healthy", false, "", time.Hour, ""},
 		{"restarting", false, lambdaworker.StallUnreachable, time.Minute - time.Millisecond, ""},
 		{"unreachable", false, lambdaworker.StallUnreachable, time.Minute, "unreachable.* holdfast function list --account 1 --admin a$"},
-		{"no URL", false, lambdaworker.StallNoURL, 0, "not in the lambda setting"},
+		{"no URL", false, lambdaworker.StallNoURL, 0, "has no URL"},
 		{"no queue", false, lambdaworker.StallNoQueue, 0, "queue does not exist"},
 		{"restored", true, "", 0, "a restore has paused it.* holdfast topic resume --all --admin a$"},
 	} {
