@@ -21,3 +21,9 @@ func (b actionBar) Denied() (err error) {
 	}
 	return err
 }
+
+// relabeled returns a button for use away from the page that it belongs to.
+func relabeled(button action, label string) action {
+	button.Label, button.Primary = label, false
+	return button
+}

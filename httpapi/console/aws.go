@@ -24,8 +24,7 @@ type api struct {
 func (v *request) api(account string) *api {
 	a := &api{}
 	a.Clients = awsclient.New(v.session.Caller.ARNs(), account, !v.session.Caller.QueuePoliciesEnforced, func(r *http.Request) (*http.Response, error) {
-		// The API would wait for a leader, whatever the request's deadline. A node that is leaving still serves requests.
-		if slices.ContainsFunc(v.session.NotReady, func(reason string) bool { return reason != "draining" && reason != "about to be removed" }) {
+		if slices.Contains(v.session.NotReady, "no leader") { // the API would wait for one, whatever the request's deadline
 			return nil, refusef(http.StatusServiceUnavailable, "this node is not ready (%s)", v.notReady())
 		}
 		response, err := v.session.Do(r)

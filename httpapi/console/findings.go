@@ -94,7 +94,7 @@ func (v *request) fixFor(f trouble.Finding) action {
 	case "queue expiring", "queue topic-kept-out", "queue dead-letter-queue-gone", "queue short-visibility",
 		"queue few-receives", "queue size-limit", "queue not-encrypted", "queue no-dead-letter-queue":
 		return relabeled(v.editQueueButton(q), "Edit queue")
-	case "queue deny-not-applied":
+	case "queue mapping-stalled", "queue deny-not-applied":
 		return action{Label: "Edit mappings", Path: q.Path() + "#mappings", Denied: v.mayChangeMappings("Update", account)}
 	case "alarm alarm-no-subscriber", "alarm alarm-metric-unknown", "alarm blind-alarm":
 		return relabeled(v.editAlarmButton(account, name), "Edit alarm")

@@ -125,13 +125,10 @@ func TestCrypticErrorsGetAPlainSentence(t *testing.T) {
 
 func TestFindingsAboutTargetsAndMappingsLeadToTheirFix(t *testing.T) {
 	s := newSiteWith(t, services.All())
-	q := s.queue("q", "Policy", `{"Statement":[{"Effect":"Deny","Principal":"*","Action":"sqs:SendMessage","Resource":"*"}]}`)
-	s.apply(raftfsm.SetSetting{Name: "queue-policies", Value: "enforce"})
-	s.ordersRule(`{"Id":"a","Arn":"`+shipARN+`"}`, `{"Id":"b","Arn":"`+q.arn+`"}`)
+	s.ordersRule(`{"Id":"a","Arn":"` + shipARN + `"}`)
 	s.skip(time.Minute)
 	rule := s.get("/rule" + ordersRuleQuery)
-	s.click(rule, "Add function").want(200, `value="ship"`)
-	s.click(rule, "Edit queue").want(200, "Edit queue q")
+	s.click(s.click(s.click(rule, "Edit targets"), "function ship"), "Add function").want(200, `value="ship"`)
 
 	s.addShip()
 	mapped := s.queue("mapped")
@@ -139,7 +136,7 @@ func TestFindingsAboutTargetsAndMappingsLeadToTheirFix(t *testing.T) {
 	s.eventBridge("RemoveTargets", `{"Rule":"orders","Ids":["a"]}`).want(200)
 	s.apply(raftfsm.SetSetting{Name: "lambda", Value: ""})
 	s.awaitText("/console"+mapped.page, "mapping-stalled")
-	s.click(s.get(mapped.page), "Add function").want(200, `value="ship"`)
+	s.click(s.click(s.click(s.get(mapped.page), "Edit mappings"), "ship"), "Add function").want(200, `value="ship"`)
 }
 
 func TestFormsRejectNewReferencesToMissingTopicsAndFunctions(t *testing.T) {

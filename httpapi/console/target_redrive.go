@@ -119,14 +119,11 @@ func (v *request) deadLetterTargets(q queueRef) (found []redrivableTarget, err e
 
 // targetFixFor returns the form that fixes a finding about a rule or schedule, or the zero action.
 func (v *request) targetFixFor(f trouble.Finding) action {
-	if fix := v.causeFixFor(f); fix.Path != "" && fix.Denied == nil {
-		return fix
-	}
 	n := nestedRefOf(f.Subject)
 	switch string(f.Subject.Type) + " " + f.Kind {
 	case "rule rule-never-matches":
 		return n.button(v, "Edit rule", "/rule/edit", "events:PutRule")
-	case "rule target-gone", "rule target-denied", "rule dead-letter-queue-gone", "rule no-target-dead-letter-queue":
+	case "rule target-gone", "rule target-denied", "rule target-failing", "rule dead-letter-queue-gone", "rule no-target-dead-letter-queue":
 		fix := n.button(v, "Edit targets", "/rule", "events:PutTargets")
 		fix.Path += "#targets"
 		return fix
