@@ -94,7 +94,7 @@ func dimensionLines(dimensions any) (lines []string) {
 	return lines
 }
 
-func parseDimensions(_ *api, text string, before any) (any, error) {
+func parseDimensions(a *api, text string, before any) (any, error) {
 	old, oldLines, dimensions := memberAs[[]any](before), dimensionLines(before), []any{}
 	for line := range strings.SplitSeq(text, "\n") {
 		// An untouched line is not parsed, because a name may contain "=" and a value may end in a space.
@@ -105,6 +105,9 @@ func parseDimensions(_ *api, text string, before any) (any, error) {
 		case ok:
 			name, value = strings.TrimSpace(name), strings.TrimSpace(value)
 			if queue, isURL := queueAt(value); isURL && name == "QueueName" {
+				if queue.Account != a.Account {
+					return nil, errors.New("an alarm can watch only the queues of its own account")
+				}
 				value = queue.Name
 			}
 			dimensions = append(dimensions, awsObject{"Name": name, "Value": value})

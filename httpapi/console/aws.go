@@ -48,7 +48,7 @@ func (a *api) routeError(err error) *admin.RouteError {
 		return own
 	}
 	problem := &admin.RouteError{Status: max(a.lastStatus, http.StatusBadRequest), Text: awsclient.Cause(err).Error()}
-	problem.OutcomeUnknown = a.inDoubt && problem.Status >= http.StatusInternalServerError
+	problem.OutcomeUnknown = a.inDoubt
 	if problem.OutcomeUnknown && strings.Contains(problem.Text, "not applied") { // that is true only of the last attempt
 		problem.Text = "the cluster did not confirm the request"
 	}

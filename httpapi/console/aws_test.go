@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/httpapi/awsclient"
 )
 
 func TestOutcomeIsUnknownIfAnyAttemptMayHaveBeenApplied(t *testing.T) {
@@ -17,5 +19,25 @@ func TestOutcomeIsUnknownIfAnyAttemptMayHaveBeenApplied(t *testing.T) {
 		if got.OutcomeUnknown != unknown || strings.Contains(got.Text, "not applied") == unknown {
 			t.Errorf("%s: got %+v", outcomes, *got)
 		}
+	}
+}
+
+func TestOutcomeStaysUnknownIfARetryIsRejected(t *testing.T) {
+	a := &api{}
+	a.observe(&http.Response{StatusCode: http.StatusServiceUnavailable})
+	a.observe(&http.Response{StatusCode: http.StatusConflict})
+	if got := a.routeError(errors.New("it exists")); !got.OutcomeUnknown {
+		t.Errorf("got %+v, want an unknown outcome", *got)
+	}
+}
+
+func TestOnlyAQueuesOwnPathIsAQueueURL(t *testing.T) {
+	for text, want := range map[string]bool{"http://h/123456789012/orders/": true, "http://h/hooks/123456789012/orders": false, "orders": false} {
+		if _, got := queueAt(text); got != want {
+			t.Errorf("%s: got %v, want %v", text, got, want)
+		}
+	}
+	if _, err := parseDimensions(&api{Clients: &awsclient.Clients{Account: "000000000000"}}, "QueueName=http://h/123456789012/q", nil); err == nil {
+		t.Error("a dimension accepted the URL of another account's queue")
 	}
 }

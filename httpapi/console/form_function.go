@@ -86,7 +86,9 @@ func removeFunction(v *request) error {
 		return err
 	}
 	f := formBehind(v.removeFunctionButton(row.Name), "Remove function "+row.Name, "", row.crumbs())
-	f.deletes = v.functionBox(row.Name)
+	if box := v.functionBox(row.Name); box.Name == row.Name { // the map does not tell versions and aliases apart
+		f.deletes = box
+	}
 	f.Intro = "Holdfast forgets the function's URL, including any password. "
 	if n := len(row.Mappings); n > 0 {
 		f.Intro += "This stalls " + plural(n, "event source mapping") + ", whose messages stay queued until they expire. "

@@ -147,7 +147,7 @@ func TestFormsRejectNewReferencesToMissingTopicsAndFunctions(t *testing.T) {
 	s.submit(alarm, "AlarmActions", "other, typo").want(400, `topic "typo" does not exist`).pointsAt(t, "AlarmActions")
 	s.submit(alarm, "OKActions", "news, other").want(200, "Alarm updated")
 	s.submit(s.get("/alarms/create?queue=q"), "AlarmName", "a", "Threshold", "1", "OKActions", "typo").want(400).pointsAt(t, "OKActions")
-	s.submit(s.get("/topics/"+ownAccount+"/other/subscribe"), "Protocol", "lambda", "Endpoint", shipARN).want(400, `"ship" does not exist`).pointsAt(t, "Endpoint")
+	s.submit(s.get("/topics/"+ownAccount+"/other/subscribe"), "Protocol", "lambda", "Endpoint", shipARN).want(400, "no URL for the function").pointsAt(t, "Endpoint")
 
 	s.ordersRule(`{"Id":"a","Arn":"` + shipARN + `"}`)
 	s.submit(s.get("/rule/target/edit"+ordersRuleQuery+"&id=a"), "MaximumRetryAttempts", "1").want(200)
@@ -175,8 +175,8 @@ func TestDeletionRejectsWhatWasAddedAfterItsPageWasLoaded(t *testing.T) {
 	group, topic := s.get("/schedule-group/delete?account="+ownAccount+"&name=jobs"), s.get(newsPath+"/delete")
 	s.putSchedule("POST", "new", `"GroupName":"jobs","ScheduleExpression":"at(2100-01-01T00:00:00)"`, `"Arn":"`+q.arn+`"`)
 	s.subscribeToNews("sqs", q.arn)
-	s.submit(s.submit(group).want(409, "another schedule", "has 1 schedule")).want(200, "Schedule group deleted")
-	s.submit(s.submit(topic, "Confirmation", "news").want(409, "another subscription", "1 subscription")).want(200, "Topic deleted")
+	s.submit(s.submit(group).want(409, "schedules have changed", "has 1 schedule")).want(200, "Schedule group deleted")
+	s.submit(s.submit(topic, "Confirmation", "news").want(409, "subscriptions have changed", "1 subscription")).want(200, "Topic deleted")
 }
 
 func TestDeniedFormsAreAuditedAndChangeNothing(t *testing.T) {

@@ -57,7 +57,7 @@ func (f *resourceForm) confirmContents(v *request, noun string, keys []string) e
 	f.Hidden[name] = strings.Join(keys, " ")
 	confirmed := strings.Fields(v.httpRequest.PostFormValue(name))
 	if slices.ContainsFunc(keys, func(key string) bool { return !slices.Contains(confirmed, key) }) {
-		return refusef(http.StatusConflict, "another %s was added after this page was loaded, and would be deleted too; review the page and confirm again", noun)
+		return refusef(http.StatusConflict, "the %ss have changed since this page was loaded, and would be deleted too; review the page and confirm again", noun)
 	}
 	return nil
 }

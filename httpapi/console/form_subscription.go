@@ -79,10 +79,6 @@ func createSubscription(v *request) error {
 			if err := v.prepareQueue(a, f, endpoint, t.ARN); err != nil {
 				return "", f.blame("Endpoint", err)
 			}
-		} else if protocol == "lambda" {
-			if err := v.requireDestination(a, f, "Endpoint", endpoint); err != nil {
-				return "", err
-			}
 		}
 		attributes, err := v.changedSubscriptionAttributes(a, f, t.ARN)
 		if err != nil {

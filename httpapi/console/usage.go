@@ -36,7 +36,9 @@ func (v *request) usageOf(s trouble.Subject, listed ...trouble.SubjectType) *usa
 	}
 	read("/flow"+subjectQuery(s).With("limit", usageBoxes, "fresh", v.needsFresh()), &m)
 	for _, a := range m.Arrows {
-		if found, ok := useOf(s, a); ok && resourceKinds[found.Type].noun != "" && !slices.Contains(listed, found.Type) {
+		found, ok := useOf(s, a)
+		missing := slices.ContainsFunc(m.Boxes, func(b flow.Box) bool { return b.Subject == found.Subject && b.Missing })
+		if ok && !missing && resourceKinds[found.Type].noun != "" && !slices.Contains(listed, found.Type) {
 			u.Uses = append(u.Uses, found)
 		}
 	}

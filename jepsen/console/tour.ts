@@ -104,6 +104,7 @@ export function tour(shop: Shop): Stop[] {
     { name: "queue-saved", path: queue("payments.fifo/edit"), act: leaveBy("button", /^Save/) },
     { name: "topic-create", path: "/topics/create" },
     { name: "topic-edit", path: `${topic}/edit` },
+    { name: "queue-created", path: queue("orders/saved?what=queue-created") },
     { name: "topic-saved", path: `${topic}/saved?what=topic-created` },
     { name: "subscribe", path: `${topic}/subscribe` },
     { name: "subscription-edit", path: `${shop.subscription}/edit` },

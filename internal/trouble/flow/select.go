@@ -96,7 +96,7 @@ func (s *selection) matches(n *node) bool {
 	if n.Missing || s.Account != "" && n.Account != s.Account || s.Match != "" && !strings.Contains(strings.ToLower(n.Name), s.Match) || !s.sees(n) {
 		return false
 	}
-	return !s.OnlyProblems || n.Severity != "" || slices.ContainsFunc(n.out, func(l *link) bool { return l.Problem != "" && s.follows(l) })
+	return !s.OnlyProblems || n.Severity != "" && s.mayRead(n) || slices.ContainsFunc(n.out, func(l *link) bool { return l.Problem != "" && s.follows(l) })
 }
 
 // addAll adds the paths through the starts. If not all fit, it keeps one large fan-out from filling the map.
