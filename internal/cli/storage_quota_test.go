@@ -64,7 +64,7 @@ func TestStorageQuotaStopsAnAbandonedQueue(t *testing.T) {
 	testenv.Contains(t, page("/accounts"), `"messages":5`, `"max_messages":6,"max_queue_messages":5`)
 	testenv.Contains(t, page("/identities"), `"max_messages":6,"max_queue_messages":5`)
 	testenv.Contains(t, page("/console/queues/"+account+"/abandoned"), ">5 of 5<", ">5 of 6<")
-	testenv.Contains(t, page("/console/"), "1 queue and 1 topic, and with 1 account", "queues?account="+account)
+	testenv.Contains(t, page("/console/"), "1 topic, 1 queue and 1 account", "queues?account="+account)
 	testenv.Contains(t, page("/metrics"),
 		`holdfast_account_stored_messages{account="`+account+`"} 5`,
 		`holdfast_storage_quota_messages{account="`+account+`",scope="account"} 6`,
