@@ -31,12 +31,7 @@ func TestOutcomeStaysUnknownIfARetryIsRejected(t *testing.T) {
 	}
 }
 
-func TestOnlyAQueuesOwnPathIsAQueueURL(t *testing.T) {
-	for text, want := range map[string]bool{"http://h/123456789012/orders/": true, "http://h/hooks/123456789012/orders": false, "orders": false} {
-		if _, got := queueAt(text); got != want {
-			t.Errorf("%s: got %v, want %v", text, got, want)
-		}
-	}
+func TestAlarmsWatchOnlyTheirOwnAccountsQueues(t *testing.T) {
 	if _, err := parseDimensions(&api{Clients: &awsclient.Clients{Account: "000000000000"}}, "QueueName=http://h/123456789012/q", nil); err == nil {
 		t.Error("a dimension accepted the URL of another account's queue")
 	}

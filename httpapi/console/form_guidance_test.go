@@ -228,3 +228,13 @@ func TestDonePageOffersTheNextStep(t *testing.T) {
 	s.click(s.submit(s.get("/functions/create"), "Name", "ship", "URL", "http://127.0.0.1:1/"), "Create mapping").want(200, `name="original.FunctionName" value="ship"`)
 	s.get("/done?noun=bus&verb=deleted&type=bus").want(200).lacks("Bus deleted.")
 }
+
+func TestSubscribingTellsQueueURLsFromWebhooks(t *testing.T) {
+	s := newSite(t)
+	s.queue("orders")
+	s.sns("CreateTopic", "Name", "news")
+	s.apply(raftfsm.SetSetting{Name: "public-url", Value: "http://mq.test/prefix"})
+	form := s.get("/topics/" + ownAccount + "/news/subscribe")
+	s.submit(form, "Endpoint", "http://app.test/hooks/"+ownAccount+"/orders").want(400, "choose the matching protocol").pointsAt(t, "Endpoint")
+	s.submit(form, "Endpoint", "http://mq.test/prefix/"+ownAccount+"/orders").want(200, "Subscription created")
+}

@@ -159,9 +159,7 @@ func (a *api) queueARN(queue string) string {
 // queueAt returns the queue that text names, if it is a queue's URL.
 func queueAt(text string) (arns.Key, bool) {
 	key, ok := sqsdraft.ParseQueueURL(text)
-	// The API ignores a longer path, but here that is more likely a webhook's.
-	isURL := ok && strings.Count(strings.TrimSuffix(text, "/"), "/") == strings.Count("http://host/account/name", "/")
-	return arns.Key{Account: key.Account, Name: key.Name}, isURL
+	return arns.Key{Account: key.Account, Name: key.Name}, ok && key.Account != ""
 }
 
 // queueName returns the name in an ARN if the queue is in this account and region.
