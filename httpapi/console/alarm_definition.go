@@ -104,7 +104,7 @@ func parseDimensions(a *api, text string, before any) (any, error) {
 			dimensions = append(dimensions, old[kept])
 		case ok:
 			name, value = strings.TrimSpace(name), strings.TrimSpace(value)
-			if queue, isURL := queueAt(value); isURL && name == "QueueName" {
+			if queue, isURL := a.queueAt(value); isURL && name == "QueueName" {
 				if queue.Account != a.Account {
 					return nil, errors.New("an alarm can watch only the queues of its own account")
 				}

@@ -15,6 +15,7 @@ import (
 // api calls AWS actions as the signed-in user.
 type api struct {
 	*awsclient.Clients
+	url        string // the beginning of this cluster's queue URLs
 	lastStatus int
 	inDoubt    bool // an attempt since the last success may have been applied
 }
@@ -22,7 +23,7 @@ type api struct {
 // api returns AWS clients for an account. Changes must go through resourceForm.serve, which checks the HTTP
 // method and the console mode.
 func (v *request) api(account string) *api {
-	a := &api{}
+	a := &api{url: v.session.APIURL}
 	a.Clients = awsclient.New(v.session.Caller.ARNs(), account, !v.session.Caller.QueuePoliciesEnforced, func(r *http.Request) (*http.Response, error) {
 		if slices.Contains(v.session.NotReady, "no leader") { // the API would wait for one, whatever the request's deadline
 			return nil, refusef(http.StatusServiceUnavailable, "this node is not ready (%s)", v.notReady())

@@ -36,3 +36,16 @@ func TestAlarmsWatchOnlyTheirOwnAccountsQueues(t *testing.T) {
 		t.Error("a dimension accepted the URL of another account's queue")
 	}
 }
+
+func TestOnlyAQueuesOwnPathIsAQueueURL(t *testing.T) {
+	const queue = "/123456789012/orders"
+	a := &api{url: "http://mq.test/prefix"}
+	for text, want := range map[string]bool{
+		"http://other.test" + queue + "/": true, a.url + queue: true, queue: true,
+		"http://other.test/hooks" + queue: false, a.url + "/hooks" + queue: false, "host/hooks" + queue: false, "orders": false,
+	} {
+		if _, got := a.queueAt(text); got != want {
+			t.Errorf("%s: got %v, want %v", text, got, want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -147,7 +148,7 @@ func changedQueueAttributes(a *api, f *resourceForm, fifo bool) map[string]strin
 
 // queueARN returns the ARN of a queue given by name, URL or ARN.
 func (a *api) queueARN(queue string) string {
-	if key, ok := queueAt(queue); ok {
+	if key, ok := a.queueAt(queue); ok {
 		return a.Scope.Queue(key)
 	}
 	if strings.HasPrefix(queue, "arn:") {
@@ -156,10 +157,15 @@ func (a *api) queueARN(queue string) string {
 	return a.QueueARN(queue)
 }
 
-// queueAt returns the queue that text names, if it is a queue's URL.
-func queueAt(text string) (arns.Key, bool) {
-	key, ok := sqsdraft.ParseQueueURL(text)
-	return arns.Key{Account: key.Account, Name: key.Name}, ok && key.Account != ""
+// queueAt returns the queue that text names, if it is a queue's URL. Unlike the API, it rejects a longer path, except
+// that of this cluster's URL, because such a URL is more likely a webhook's.
+func (a *api) queueAt(text string) (arns.Key, bool) {
+	u, err := url.Parse(strings.TrimPrefix(text, a.url))
+	if err != nil {
+		return arns.Key{}, false
+	}
+	key, ok := sqsdraft.ParseQueuePath(u.Path)
+	return arns.Key{Account: key.Account, Name: key.Name}, ok && strings.Count(strings.Trim(u.Path, "/"), "/") == 1
 }
 
 // queueName returns the name in an ARN if the queue is in this account and region.

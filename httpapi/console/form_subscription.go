@@ -71,7 +71,7 @@ func createSubscription(v *request) error {
 	return f.serve(v, func(a *api) (string, error) {
 		protocol, endpoint := f.value("Protocol"), f.value("Endpoint")
 		if protocol == "sqs" {
-			if arn, _ := arns.Parse(a.destinationARN("", endpoint)); arn.Service != "sqs" && !sqs.ValidQueueName(endpoint) || v.isWebhookURL(endpoint) {
+			if arn, _ := arns.Parse(a.destinationARN("", endpoint)); arn.Service != "sqs" && !sqs.ValidQueueName(endpoint) {
 				return "", f.reject("Endpoint",
 					"the protocol SQS needs a queue name, URL or ARN as the endpoint; for a webhook URL, email address or function, choose the matching protocol")
 			}
@@ -93,12 +93,6 @@ func createSubscription(v *request) error {
 		}
 		return donePath("subscription", "created", t.subject()), nil
 	})
-}
-
-// isWebhookURL reports whether a URL leads elsewhere and has a longer path than a queue's. The API would still take it
-// for a queue's URL if it ends like one.
-func (v *request) isWebhookURL(text string) bool {
-	return !strings.HasPrefix(text, v.session.APIURL+"/") && strings.Count(strings.TrimSuffix(text, "/"), "/") > strings.Count("http://host/account/name", "/")
 }
 
 func editSubscription(v *request) error {

@@ -50,7 +50,7 @@ var (
 // anything else unchanged.
 func (a *api) destinationARN(kind, name string) string {
 	key := arns.Key{Account: a.Account, Name: name}
-	switch queue, isURL := queueAt(name); {
+	switch queue, isURL := a.queueAt(name); {
 	case strings.HasPrefix(name, "arn:"):
 	case isURL:
 		return a.Scope.Queue(queue)
