@@ -2,7 +2,6 @@ package lambdaadmin
 
 import (
 	"context"
-	"strings"
 
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
@@ -23,14 +22,12 @@ func (s *service) addFlow(b *flow.Builder, _ *trouble.Facts) {
 		b.AddArrow(arrow)
 		invoked[function] += stats[m.UUID].Invoked
 	}
-	for entry := range strings.SplitSeq(maskedFunctions(s.node.Settings()), ",") {
-		if name, _, ok := strings.Cut(strings.TrimSpace(entry), "="); ok {
-			box := flow.Box{Subject: b.Function(name)}
-			if total, mapped := invoked[box.Subject]; mapped && stats != nil {
-				box.Traffic = flow.Traffic{Name: "queue messages", Total: total}
-			}
-			b.AddBox(box)
+	for name := range configuredFunctions(s.node.Settings()) {
+		box := flow.Box{Subject: b.Function(name)}
+		if total, mapped := invoked[box.Subject]; mapped && stats != nil {
+			box.Traffic = flow.Traffic{Name: "queue messages", Total: total}
 		}
+		b.AddBox(box)
 	}
 }
 

@@ -2,6 +2,7 @@ package lambdaadmin
 
 import (
 	"cmp"
+	"iter"
 	"net/http"
 	"slices"
 	"strings"
@@ -37,8 +38,7 @@ func (s *service) functions(r *http.Request) []Function {
 	}
 	parsed, _ := delivery.Rules(settings.Delivery).ParseFunctions() // the setting was validated when it was stored
 	isOperator := s.port.Allows(r, adminapi.Rule{})
-	for entry := range strings.SplitSeq(maskedFunctions(settings), ",") {
-		name, url, _ := strings.Cut(strings.TrimSpace(entry), "=")
+	for name, url := range configuredFunctions(settings) {
 		limits, ok := parsed.Limits(lambda.FunctionARN(settings.ARNs(), settings.Account, name))
 		if !ok {
 			continue
@@ -51,6 +51,17 @@ func (s *service) functions(r *http.Request) []Function {
 	}
 	slices.SortFunc(list, func(a, b Function) int { return cmp.Compare(a.Name, b.Name) })
 	return list
+}
+
+// configuredFunctions yields the name and the masked URL of each entry of the lambda setting.
+func configuredFunctions(settings raftfsm.Settings) iter.Seq2[string, string] {
+	return func(yield func(name, url string) bool) {
+		for entry := range strings.SplitSeq(maskedFunctions(settings), ",") {
+			if name, url, ok := strings.Cut(strings.TrimSpace(entry), "="); ok && !yield(name, url) {
+				return
+			}
+		}
+	}
 }
 
 // maskedFunctions returns the lambda setting with its passwords masked, as operators see it.
