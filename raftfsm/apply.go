@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/internal/lib/redact"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/sqs"
 )
 
@@ -134,6 +135,8 @@ func (m *Machine) applyCommand(o *Outcome, command *command) {
 		o.Err = m.state.sessions.open(c, m.state.now)
 	case SetSetting:
 		m.failOnPanic(o, command.kind.Name, func() error { return m.setSetting(o.Index, c) })
+	case binding.Change:
+		m.failOnPanic(o, command.kind.Name, func() error { return m.changeBinding(c) })
 	case SetVersion:
 		o.Err = m.setVersion(c)
 	case AddSigningKey:

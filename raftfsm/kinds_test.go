@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
@@ -52,7 +53,7 @@ func TestKindNumbers(t *testing.T) {
 		"65 DropJob", "66 PauseSubscription", "67 StartRedrive", "68 StopRedrive", "69 StartTargetRedrive",
 		"80 ReplayStep",
 		"81 PublishEvents", "82 DeliverToTargets", "83 PutTarget", "84 RemoveTarget", "85 DeleteInternalTopic", "86 RedriveStep",
-		"95 Refound", "96 NoteLag", "97 ThrottledPulse",
+		"95 Refound", "96 NoteLag", "97 ThrottledPulse", "98 ChangeFunctionURL",
 		"100 UpdateIdentities",
 		"128 Form", "129 SetSetting", "130 SetVersion",
 		"131 StartCarefulMoveTask", "132 ControlMessages", "133 ParkGroup", "134 UnparkGroup", "135 UnparkGroups",
@@ -164,6 +165,7 @@ func filledCommands() []Command {
 		filled[sqs.SendAttempt](), filled[sqs.ReleaseMessages](), filled[sqs.ImportRedrivePolicy](),
 		Confirmed{Key: filled[[16]byte](), Seen: filled[sqs.Seen](), Command: filled[sqs.SendMessageBatch]()},
 		SetVersion{Version: StateVersion},
+		binding.Change{Operation: binding.Replace, Name: "a", URL: "b"},
 		ForceNew{ClusterID: "another", PauseEndpoints: true},
 		filled[NoteLag](), filled[OpenSession](), filled[Tick](), filled[ThrottledTick](), filled[SetSetting](),
 		filled[sns.ReportAttempts](), filled[sns.UnsubscribeByLink](), filled[sns.RetryJob](), filled[sns.RetryJobs](),

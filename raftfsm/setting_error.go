@@ -1,6 +1,10 @@
 package raftfsm
 
-import "fmt"
+import (
+	"fmt"
+
+	"holdfast.internal/internal/pure/binding"
+)
 
 // SettingError reports an invalid value for a setting. Its fields are the same on every replica. The text that Error
 // builds from them is not part of the replicated outcome.
@@ -79,6 +83,8 @@ var settingWords = map[SettingReason]string{
 	accountInUse:         "queues or topics already exist in account %s, and clients would not find them under another account",
 	resourcesInUse:       "%s already exist, and their ARNs would change",
 	otherCluster:         "the cluster ID is %s",
+	binding.Exists:       "the function already has another URL",
+	binding.Missing:      "the function has no URL",
 }
 
 func (e *SettingError) Error() string {

@@ -68,8 +68,9 @@ func await(t *testing.T, what string, holds func() bool) {
 
 func startMember(t *testing.T, list services.List, c cluster.Config) *member {
 	t.Helper()
+	versionLimit := c.Seed.VersionLimit
 	c.Memory, c.DiskReserve, c.RequestTimeout, c.Seed = cmp.Or(c.Memory, 1<<40), 1, time.Minute, raftfsm.DefaultSettings()
-	c.Seed.Account, c.Seed.Access = account, raftfsm.PoliciesEnforce
+	c.Seed.Account, c.Seed.Access, c.Seed.VersionLimit = account, raftfsm.PoliciesEnforce, versionLimit
 	node, err := list.StartNode(t.Context(), c)
 	testenv.Must(t, err)
 	t.Cleanup(func() { node.Close() })
@@ -103,7 +104,8 @@ func startCluster(t *testing.T, list services.List, options ...func(*cluster.Con
 	}
 	for _, m := range members {
 		await(t, "the current state version", func() bool {
-			return m.node.Settings().ClusterID != "" && m.node.Settings().Version == raftfsm.StateVersion
+			s := m.node.Settings()
+			return s.ClusterID != "" && s.Version == cmp.Or(s.VersionLimit, raftfsm.StateVersion)
 		})
 	}
 	return members

@@ -6,11 +6,11 @@ package lambdaadmin
 
 import (
 	"context"
-	"sync"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/policy"
@@ -26,9 +26,6 @@ type service struct {
 	port        adminapi.Port
 	poller      *lambdaworker.Poller
 	leaderStats func(ctx context.Context, uuids []string) (statsByUUID, error)
-
-	changeOnLeader func(context.Context, functionChange) (rejection, error)
-	changing       sync.Mutex // held while the lambda setting is read and rewritten
 }
 
 // New returns Lambda's part of the admin API. The node must run the worker that lambdaworker.New creates.
@@ -39,13 +36,12 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	}
 	s := &service{node: node, port: port, poller: poller}
 	s.leaderStats = cluster.NewLeaderQuery(node, "lambda.MappingStats", s.localStats)
-	s.changeOnLeader = cluster.NewLeaderQuery(node, "lambda.ChangeFunction", s.changeLocally)
 	return adminapi.Part{
 		Routes: []adminapi.Route{
 			adminapi.NewRoute("GET /functions", "ListFunctions", adminapi.Readers(adminapi.QueryAccount), port.WhenReady(s.listFunctions)),
-			adminapi.NewRoute("POST /functions/{name}", "AddFunction", adminapi.Rule{}, s.changeFunction),
-			adminapi.NewRoute("PUT /functions/{name}", "UpdateFunction", adminapi.Rule{}, s.changeFunction),
-			adminapi.NewRoute("DELETE /functions/{name}", "RemoveFunction", adminapi.Rule{}, s.changeFunction),
+			adminapi.NewRoute("POST /functions/{name}", "AddFunction", adminapi.Rule{}, s.changeFunction(binding.Add)),
+			adminapi.NewRoute("PUT /functions/{name}", "UpdateFunction", adminapi.Rule{}, s.changeFunction(binding.Replace)),
+			adminapi.NewRoute("DELETE /functions/{name}", "RemoveFunction", adminapi.Rule{}, s.changeFunction(binding.Remove)),
 			adminapi.NewRoute("GET /queues/{account}/{name}/mappings", "ListQueueMappings",
 				adminapi.Readers(adminapi.PathResource(trouble.QueueSubject)), port.WhenReady(s.listQueueMappings)),
 		},
