@@ -31,6 +31,7 @@ type flowView struct {
 	Omitted     int      // boxes that match the query but are not shown
 	Incomplete  bool     // see flow.Map
 	Dashed      bool     // some arrows carry dead letters
+	Watched     bool     // some boxes are joined to their alarms
 	Path        string
 	Key         string // changes when the picture does, but not with its figures
 	cells       map[string]string
@@ -100,7 +101,7 @@ func (v *request) loadFlow(query viewQuery, limit int) (*flowView, error) {
 		return nil, err
 	}
 	around := trouble.Subject{Type: trouble.SubjectType(query["type"]), Account: query["account"], Name: query["name"]}
-	f := &flowView{Omitted: m.Omitted, Incomplete: m.Incomplete, Path: mapPath(around), cells: map[string]string{}}
+	f := &flowView{Omitted: m.Omitted, Incomplete: m.Incomplete, Watched: len(m.Watches) > 0, Path: mapPath(around), cells: map[string]string{}}
 	boxes := map[trouble.Subject]*flowBox{}
 	for _, b := range m.Boxes {
 		box := f.newBox(b)
@@ -109,7 +110,8 @@ func (v *request) loadFlow(query viewQuery, limit int) (*flowView, error) {
 			f.Current = box
 		}
 	}
-	for _, a := range m.Arrows {
+	for i, a := range slices.Concat(m.Arrows, m.Watches) {
+		a.Watch = i >= len(m.Arrows)
 		from, to := boxes[a.From], boxes[a.To]
 		from.Arrows = append(from.Arrows, flowArrow{a, to.ID, string(to.Type) + " " + to.Label})
 		f.Dashed = f.Dashed || a.DeadLetters

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/services"
 	"holdfast.internal/sqs"
 )
 
@@ -35,6 +36,36 @@ func TestMissingBoxLeadsToTheFormThatCreatesIt(t *testing.T) {
 	s.submit(s.get(path)).want(200, "Queue created")
 	s.skip(time.Second)
 	s.get("/map?match="+arn+"gone.fifo").want(200, "Sends to queue gone.fifo").lacks("does not exist")
+}
+
+func TestMapJoinsAlarmsToWhatTheyWatch(t *testing.T) {
+	s := newSiteWith(t, services.All())
+	q := s.queue("inbox")
+	s.sns("CreateTopic", "Name", "news")
+	for name, metric := range map[string][3]string{
+		"deep": {"AWS/SQS", "QueueName", "inbox"}, "quiet": {"AWS/SNS", "TopicName", "news"},
+		"custom": {"Shop", "QueueName", "inbox"}, "stale": {"AWS/SQS", "QueueName", "absent"},
+	} {
+		s.cloudWatch("PutMetricAlarm", fmt.Sprintf(`{"AlarmName":%q,"Namespace":%q,"MetricName":"M","Dimensions":[{"Name":%q,"Value":%q}],
+			"Statistic":"Sum","Period":60,"EvaluationPeriods":1,"Threshold":1,"ComparisonOperator":"GreaterThanThreshold"}`, name, metric[0], metric[1], metric[2]))
+	}
+	s.skip(time.Second)
+	s.get("/map").want(200, "Watched by alarm deep", "Watched by alarm quiet", "end in a ring").lacks("Watched by alarm custom", "Watched by alarm stale", "Sends to")
+	s.get(q.page+"/delete").want(200, "watches it").lacks("consumes it")
+}
+
+func TestRatesOnOnePathAgreeFromTheStart(t *testing.T) {
+	s := newSite(t)
+	s.sns("CreateTopic", "Name", "news")
+	s.queue("inbox")
+	s.sns("Subscribe", "TopicArn", newsARN, "Protocol", "sqs", "Endpoint", "arn:aws:sqs:us-east-1:"+ownAccount+":inbox")
+	s.skip(20 * time.Second)
+	s.get("/map").want(200, ">0 published<", ">0 sent<")
+	for range 10 {
+		s.sns("Publish", "TopicArn", newsARN, "Message", "m")
+	}
+	s.skip(5 * time.Second)
+	s.get("/map").want(200, " published/s", " sent/s")
 }
 
 // BenchmarkMapOfManyQueues reports the map's time to first byte relative to the queue list's, in alternating turns.

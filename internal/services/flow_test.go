@@ -67,6 +67,15 @@ func TestFlowMapShowsEveryServiceToThoseWhoMaySeeIt(t *testing.T) {
 		expectArrows(denied, "&type=queue&account="+account+"&name=guarded", ofSchedule[0], ofQueue[0]+" missing")
 		expectArrows(narrow, "&type=queue&account="+account+"&name=guarded")
 	})
+	runDenyNode(t, "alarms watch rules and functions", raftfsm.StateVersion, func(n *denyNode) {
+		n.Must(nil, n.rule(eventbridge.PutRuleInput{EventPattern: new(`{"source":["shop"]}`)}, guardedTopic, absentQueue))
+		for _, tt := range [][4]string{{"AWS/Events", "RuleName", "source", "default/source"}, {"AWS/Lambda", "FunctionName", "guarded", "guarded"}} {
+			n.cloudWatch("PutMetricAlarm", `{`+alarmMembers+`"Threshold":1,"Statistic":"Sum","Period":60,"MetricName":"Invocations",
+				"Namespace":"`+tt[0]+`","Dimensions":[{"Name":"`+tt[1]+`","Value":"`+tt[2]+`"}]}`)
+			time.Sleep(time.Second)
+			n.Expect("GET /flow?fresh=true", `"watches":\[\{"from":\{[^}]*"name":"`+tt[3]+`"\},"to":\{[^}]*"name":"a"\}\}\]`)
+		}
+	})
 	runDenyNode(t, "an unused default bus exists", raftfsm.StateVersion, func(n *denyNode) {
 		const other = "222222222222"
 		n.Expect(`POST /accounts {"id":"`+other+`"}`, "^200 ")

@@ -30,7 +30,7 @@
   }
 
   /** @param {HTMLElement} item */
-  const carriesDeadLetters = (item) => item.classList.contains("dead-letters");
+  const isSideline = (item) => item.matches(".dead-letters, .watch");
 
   /** A line through the points that is horizontal at each of them. @param {Point[]} points */
   function curve(points) {
@@ -49,16 +49,22 @@
       x: box.offsetLeft + (side > 0 ? box.offsetWidth : 0),
       y: box.offsetTop + box.offsetHeight / 2 + offset,
     });
-    // Dead letters leave beside the messages, so that two arrows between the same boxes stay apart.
-    const offset = carriesDeadLetters(item) ? (to.offsetTop < from.offsetTop ? -10 : 10) : 0;
-    const start = edgeOf(from, from === to ? 1 : direction, offset);
-    const tip = edgeOf(to, -direction, from === to ? -10 : 0);
+    // Dead letters and watches leave beside the messages, so that two arrows between the same boxes stay apart.
+    const offset = isSideline(item) ? (to.offsetTop < from.offsetTop ? -10 : 10) : 0;
+    // An arrow that closes a cycle joins the corners nearest its route. At the middle it would seem to have two heads.
+    const returns = direction < 0 && from !== to;
+    /** @type {(box: HTMLElement, via: Point | undefined) => number} */
+    const corner = (box, via) => (box.offsetHeight / 2 - 8) * ((via?.y ?? 0) < edgeOf(box, 0, 0).y ? -1 : 1);
+    const start = edgeOf(from, from === to ? 1 : direction, returns ? corner(from, route[1]) : offset);
+    const tip = edgeOf(to, -direction, returns ? corner(to, route.at(-2)) : from === to ? -10 : 0);
     const base = { x: tip.x - direction * HEAD, y: tip.y };
     const between = route.length > 3 || label || from === to ? route.slice(1, -1) : [];
-    const group = svgElement("g", { class: item.className, "data-ends": `${from.id} ${to.id}` });
+    const group = svgElement("g", { class: item.className });
     group.append(
       svgElement("path", { d: curve([start, ...between, base]) }),
-      svgElement("polygon", { points: `${tip.x},${tip.y} ${base.x},${base.y - 4} ${base.x},${base.y + 4}` }),
+      item.matches(".watch")
+        ? svgElement("circle", { cx: (tip.x + base.x) / 2, cy: tip.y, r: HEAD / 2 })
+        : svgElement("polygon", { points: `${tip.x},${tip.y} ${base.x},${base.y - 4} ${base.x},${base.y + 4}` }),
     );
     if (label) group.appendChild(svgElement("text", { x: labelAt.x ?? 0, y: (labelAt.y ?? 0) + 4 })).textContent = label;
     return group;
@@ -103,7 +109,7 @@
       for (const box of this.#boxes) graph.setNode(box.id, { width: box.offsetWidth, height: box.offsetHeight });
       this.#arrows.forEach(({ from, to, item, label }, i) => {
         const space = label ? { width: label.length * LETTER, height: 16, labelpos: "c" } : {};
-        graph.setEdge(from.id, to.id, { ...space, weight: carriesDeadLetters(item) ? 1 : 4 }, String(i));
+        graph.setEdge(from.id, to.id, { ...space, weight: isSideline(item) ? 1 : 4 }, String(i));
       });
       layout(graph);
       return graph;
@@ -138,9 +144,16 @@
       return this.#boxes.find((box) => target instanceof Node && box.contains(target));
     }
 
-    /** @param {HTMLElement | undefined} box */
+    /** Marks a box, or else the one that has the focus, with its arrows and neighbors. @param {Element | undefined} box */
     #highlight(box) {
-      for (const group of this.querySelectorAll("g")) group.classList.toggle("lit", !!box && !!group.dataset.ends?.includes(box.id));
+      for (const element of document.querySelectorAll("flow-map .lit")) element.classList.remove("lit");
+      const chosen = box ?? document.querySelector("flow-map .box:focus-within");
+      const map = /** @type {FlowMap | null | undefined} */ (chosen?.closest("flow-map"));
+      if (!map) return;
+      const lines = map.querySelectorAll("g");
+      map.#arrows.forEach(({ from, to }, i) => {
+        if (from === chosen || to === chosen) for (const element of [from, to, lines[i]]) element?.classList.add("lit");
+      });
     }
 
     /** Left and right follow the arrows; up and down stay in the column. @param {KeyboardEvent} event */

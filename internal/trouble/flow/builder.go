@@ -16,6 +16,7 @@ type Builder struct {
 	account string
 	graph   *Graph
 	links   map[linkKey]*link
+	watches []Arrow
 }
 
 type linkKey struct {
@@ -25,7 +26,7 @@ type linkKey struct {
 
 // NewBuilder returns an empty Builder. account is the cluster's own, to which all functions belong.
 func NewBuilder(account string) *Builder {
-	return &Builder{account, &Graph{bySubject: map[trouble.Subject]*node{}, incomplete: map[string]bool{}}, map[linkKey]*link{}}
+	return &Builder{account, &Graph{bySubject: map[trouble.Subject]*node{}, incomplete: map[string]bool{}}, map[linkKey]*link{}, nil}
 }
 
 // Function returns the subject of a function, whose name may include a version or alias.
@@ -72,6 +73,11 @@ func (b *Builder) AddArrow(a Arrow) {
 	l.from.out, l.to.in = append(l.from.out, l), append(l.to.in, l)
 }
 
+// AddWatch joins a resource to an alarm on its metrics, if the resource turns out to be on the map.
+func (b *Builder) AddWatch(resource, alarm trouble.Subject) {
+	b.watches = append(b.watches, Arrow{From: resource, To: alarm, Inbound: true, Watch: true})
+}
+
 // Incomplete records that a service has left out some of an account's boxes or arrows, to bound its work.
 func (b *Builder) Incomplete(account string) { b.graph.incomplete[account] = true }
 
@@ -90,6 +96,11 @@ func (b *Builder) node(s trouble.Subject) *node {
 // Build returns the graph, after which the Builder must not be used. findings must come worst first. previous may be nil.
 func (b *Builder) Build(now sqs.Time, findings iter.Seq[trouble.Finding], previous *Graph) *Graph {
 	g := b.graph
+	for _, a := range b.watches {
+		if g.bySubject[a.From] != nil {
+			b.AddArrow(a)
+		}
+	}
 	for f := range findings {
 		if n := g.bySubject[f.Subject]; n != nil && !slices.Contains(n.Findings, f.Kind) {
 			n.Severity, n.Findings = cmp.Or(n.Severity, f.Severity), append(n.Findings, f.Kind)

@@ -4,12 +4,17 @@
 // Select returns the part of it that one caller may see and that fits on a page. This package knows no service.
 package flow
 
-import "holdfast.internal/trouble"
+import (
+	"holdfast.internal/sqs"
+	"holdfast.internal/trouble"
+)
 
 // Map is the response of GET /flow.
 type Map struct {
 	Boxes  []Box   `json:"boxes"`  // each comes after those that send to it, except in a cycle
 	Arrows []Arrow `json:"arrows"` // between Boxes
+	// Watches lead from Boxes to the alarms on their metrics. No messages take them.
+	Watches []Arrow `json:"watches,omitempty"`
 	// Omitted counts the boxes that match the filters but do not fit.
 	Omitted int `json:"omitted"`
 	// Incomplete means that an account has more subscriptions, rules or schedules than were examined.
@@ -41,11 +46,14 @@ type Depth struct {
 	Messages int    `json:"messages"`
 }
 
-// Traffic is what passes through a resource. A service sets either Total or PerSecond.
+// Traffic is what passes through a resource.
 type Traffic struct {
 	Name  string `json:"name"` // follows the number: "sent", "invocations"
 	Total uint64 `json:"total,omitempty"`
-	// PerSecond is derived from the Total of earlier graphs. It is nil if there was no recent one.
+	// At is when Total was read, if that was before the graph was built.
+	At sqs.Time `json:"-"`
+	// PerSecond is derived from the Total of earlier graphs, so that all rates cover the same period. It is nil if there
+	// was no recent one.
 	PerSecond *float64 `json:"per_second,omitempty"`
 }
 
@@ -54,6 +62,7 @@ type Arrow struct {
 	From        trouble.Subject `json:"from"`
 	To          trouble.Subject `json:"to"`
 	Inbound     bool            `json:"-"`
+	Watch       bool            `json:"-"`                      // see Builder.AddWatch
 	DeadLetters bool            `json:"dead_letters,omitempty"` // only failed messages take it
 	Off         bool            `json:"off,omitempty"`          // it is disabled, so no messages take it
 	Problem     string          `json:"problem,omitempty"`      // why messages do not arrive, in a word or two

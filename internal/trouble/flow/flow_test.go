@@ -17,9 +17,14 @@ func subject(name string) trouble.Subject {
 }
 
 // graph builds paths such as "a>b>c". A name that starts with "?" gets no box, and one with "!" has a finding.
+// The path "a~b" is a watch.
 func graph(paths ...string) *flow.Graph {
 	b, findings := flow.NewBuilder("1"), []trouble.Finding{}
 	for _, path := range paths {
+		if resource, alarm, ok := strings.Cut(path, "~"); ok {
+			b.AddWatch(subject(resource), subject(alarm))
+			continue
+		}
 		names := strings.Split(path, ">")
 		for i, name := range names {
 			if name[0] != '?' {
@@ -58,6 +63,9 @@ func picture(g *flow.Graph, q flow.Query) string {
 	for _, a := range m.Arrows {
 		parts = append(parts, strings.TrimSuffix(a.From.Name+">"+a.To.Name+":"+a.Problem, ":"))
 	}
+	for _, a := range m.Watches {
+		parts = append(parts, a.From.Name+"~"+a.To.Name)
+	}
 	return strings.Join(parts, " ")
 }
 
@@ -86,6 +94,38 @@ func TestSelect(t *testing.T) {
 	}
 	if got, want := picture(graph("a>b>a>a"), flow.Query{Limit: 9}), "b a b>a a>a a>b"; got != want {
 		t.Errorf("cycles: got %q, want %q", got, want)
+	}
+}
+
+func TestPathsEndAfterAWatch(t *testing.T) {
+	g := graph("q~alarm", "absent~alarm", "source>q", "alarm>ops>mail")
+	for name, tt := range map[string]struct {
+		query flow.Query
+		want  string
+	}{
+		"downstream":          {flow.Query{Around: subject("source")}, "source q alarm+1 source>q q~alarm"},
+		"upstream":            {flow.Query{Around: subject("mail")}, "q+1 alarm ops mail alarm>ops ops>mail q~alarm"},
+		"an unreadable alarm": {flow.Query{Around: subject("q"), Reads: except("alarm")}, "source q source>q"},
+		"a hidden resource":   {flow.Query{Around: subject("ops"), Lists: except("q")}, "alarm ops mail alarm>ops ops>mail"},
+	} {
+		tt.query.Limit = 9
+		if got := picture(g, tt.query); got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestRatesAgreeIfOneTotalWasReadEarlier(t *testing.T) {
+	var g *flow.Graph
+	for _, at := range []struct{ read, built sqs.Time }{{1000, 1000}, {4000, 6000}} { // one message per millisecond
+		b := flow.NewBuilder("1")
+		b.AddBox(flow.Box{Subject: subject("current"), Traffic: flow.Traffic{Name: "sent", Total: uint64(at.built)}})
+		b.AddBox(flow.Box{Subject: subject("earlier"), Traffic: flow.Traffic{Name: "sent", Total: uint64(at.read), At: at.read}})
+		g = b.Build(at.built, slices.Values([]trouble.Finding{}), g)
+	}
+	boxes := g.Select(flow.Query{Limit: 2, Lists: except(""), Reads: except("")}).Boxes
+	if a, b := *boxes[0].Traffic.PerSecond, *boxes[1].Traffic.PerSecond; a != 1000 || b != 1000 {
+		t.Errorf("got the rates %v and %v, want 1000", a, b)
 	}
 }
 

@@ -42,9 +42,10 @@ const (
 )
 
 func (n *node) measureRate(now sqs.Time, previous *Graph) {
-	if n.Traffic.Name == "" || n.Traffic.PerSecond != nil {
+	if n.Traffic.Name == "" {
 		return
 	}
+	now = cmp.Or(n.Traffic.At, now)
 	current := reading{now, n.Traffic.Total}
 	n.older, n.newer = current, current
 	if previous == nil {

@@ -12,7 +12,7 @@ func (m Map) Groups() (groups [][]trouble.Subject) {
 	for i, b := range m.Boxes {
 		label[b.Subject], troubled[b.Subject] = i, b.Severity != ""
 	}
-	for _, a := range m.Arrows {
+	for _, a := range slices.Concat(m.Arrows, m.Watches) {
 		troubled[a.From] = troubled[a.From] || a.Problem != ""
 		kept, replaced := min(label[a.From], label[a.To]), max(label[a.From], label[a.To])
 		for s, l := range label {

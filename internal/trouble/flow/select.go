@@ -56,7 +56,13 @@ func (g *Graph) Select(q Query) Map {
 	}
 	for _, n := range s.inFlowOrder() {
 		m.Boxes = append(m.Boxes, s.box(n))
-		m.Arrows = append(m.Arrows, s.arrowsFrom(n)...)
+		for _, a := range s.arrowsFrom(n) {
+			if a.Watch {
+				m.Watches = append(m.Watches, a)
+			} else {
+				m.Arrows = append(m.Arrows, a)
+			}
+		}
 	}
 	for account := range g.incomplete {
 		if q.Account == "" || q.Account == account {
@@ -144,7 +150,7 @@ func (s *selection) add(n *node) bool {
 }
 
 // addPaths adds a node, what sends to it and what it sends to, nearest first. It follows up to branches arrows of each
-// box, those to the most important boxes first.
+// box, those to the most important boxes first. A path ends after a watch, because no messages cross it.
 func (s *selection) addPaths(start *node, branches int) {
 	type step struct {
 		*node
@@ -166,7 +172,9 @@ func (s *selection) addPaths(start *node, branches int) {
 			if left--; left < 0 || !s.add(next.node) {
 				break
 			}
-			visited[next], steps = true, append(steps, next)
+			if !l.Watch {
+				visited[next], steps = true, append(steps, next)
+			}
 		}
 	}
 }

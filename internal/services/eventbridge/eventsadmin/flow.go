@@ -48,7 +48,10 @@ func addUnusedDefaultBuses(b *flow.Builder, facts *trouble.Facts) {
 }
 
 func ruleBox(r *events.Rule) flow.Box {
-	box := flow.Box{Subject: ruleSubject(r.RuleKey), Title: r.Name, Note: r.Schedule, Traffic: flow.Traffic{Name: "invocations", Total: r.Counters.Invocations}}
+	box := flow.Box{Subject: ruleSubject(r.RuleKey), Note: r.Schedule, Traffic: flow.Traffic{Name: "invocations", Total: r.Counters.Invocations}}
+	if r.Bus.Name == events.DefaultBus {
+		box.Title = r.Name
+	}
 	switch {
 	case !r.Enabled():
 		box.Note = "disabled"

@@ -23,19 +23,22 @@ var mappingLimit = adminapi.SharedLimit{
 
 func (s *service) addProblems(facts *trouble.Facts) {
 	facts.Problems = append(facts.Problems, mappingLimit.Problems(s.node.Settings().Version, lambda.Usage(s.mappings()))...)
-	enabled := slices.DeleteFunc(s.mappings(), func(m lambda.Mapping) bool { return !m.Enabled || m.Status == lambda.Deleting })
-	var allowed []lambda.Mapping
-	for _, m := range enabled {
+	var allowed, idle []lambda.Mapping
+	for _, m := range s.mappings() {
+		if !m.Enabled || m.Status == lambda.Deleting {
+			idle = append(idle, m)
+			continue
+		}
 		switch lambdaworker.Denial(s.node, &m, facts.Now) { // unlike the poller, this also detects a Deny on an empty queue
 		case target.Denied:
-			facts.Problems = append(facts.Problems, denied(m))
+			facts.Problems, idle = append(facts.Problems, denied(m)), append(idle, m)
 			continue
 		case target.Exempt:
 			facts.Problems = append(facts.Problems, exempt(m, facts))
 		}
 		allowed = append(allowed, m)
 	}
-	facts.Problems = append(facts.Problems, s.problems(allowed, facts.Now)...)
+	facts.Problems = append(facts.Problems, s.problems(allowed, facts.Now, idle...)...)
 }
 
 // deniedCaller describes, for a finding's text, the principal for which the queue's policy is evaluated.
@@ -71,8 +74,10 @@ func exempt(m lambda.Mapping, facts *trouble.Facts) trouble.Problem {
 	}
 }
 
-func (s *service) problems(enabled []lambda.Mapping, now sqs.Time) (problems []trouble.Problem) {
-	stats, err := s.statsOf(context.Background(), enabled)
+// problems examines the enabled mappings. Its one query to the leader also serves the map, which shows the idle ones too.
+func (s *service) problems(enabled []lambda.Mapping, now sqs.Time, idle ...lambda.Mapping) (problems []trouble.Problem) {
+	stats, err := s.statsOf(context.Background(), slices.Concat(enabled, idle))
+	s.keepStats(timedStats{stats, now})
 	for _, m := range enabled {
 		if problem, ok := stalled(m, stats[m.UUID], now); ok {
 			problems = append(problems, problem)

@@ -1,34 +1,57 @@
 package lambdaadmin
 
 import (
-	"context"
+	"runtime"
+	"sync"
+	"weak"
 
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/internal/trouble/flow"
+	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )
 
+type timedStats struct {
+	stats statsByUUID // nil if the leader did not respond, which the finding mapping-not-examined reports
+	at    sqs.Time
+}
+
+// keptStats holds the timedStats that each service last fetched for its findings, by weak.Pointer[service].
+var keptStats sync.Map
+
+func (s *service) keepStats(latest timedStats) {
+	key := any(weak.Make(s))
+	if _, known := keptStats.Swap(key, latest); !known {
+		runtime.AddCleanup(s, keptStats.Delete, key)
+	}
+}
+
 // addFlow adds the configured functions, and the mappings as arrows.
 func (s *service) addFlow(b *flow.Builder, _ *trouble.Facts) {
-	mappings, invoked := s.mappings(), map[trouble.Subject]uint64{}
-	stats, _ := s.statsOf(context.Background(), mappings) // the finding mapping-not-examined reports a failure
+	traffic := s.addMappings(b, s.mappings())
+	for name := range configuredFunctions(s.node.Settings()) {
+		b.AddBox(flow.Box{Subject: b.Function(name), Traffic: traffic[b.Function(name)]})
+	}
+}
+
+// addMappings adds the arrows, and returns the traffic that they bring to each function.
+func (s *service) addMappings(b *flow.Builder, mappings []lambda.Mapping) map[trouble.Subject]flow.Traffic {
+	kept, _ := keptStats.Load(weak.Make(s))
+	latest, _ := kept.(timedStats)
+	traffic := map[trouble.Subject]flow.Traffic{}
 	for _, m := range mappings {
 		function, active := b.Function(m.Function), m.Enabled && m.Status != lambda.Deleting
 		arrow := flow.Arrow{From: queueSubject(m), To: function, Off: !active}
 		if active {
-			arrow.Problem = mappingProblem(&m, stats[m.UUID])
+			arrow.Problem = mappingProblem(&m, latest.stats[m.UUID])
 		}
 		b.AddArrow(arrow)
-		invoked[function] += stats[m.UUID].Invoked
-	}
-	for name := range configuredFunctions(s.node.Settings()) {
-		box := flow.Box{Subject: b.Function(name)}
-		if total, mapped := invoked[box.Subject]; mapped && stats != nil {
-			box.Traffic = flow.Traffic{Name: "queue messages", Total: total}
+		if latest.stats != nil {
+			traffic[function] = flow.Traffic{Name: "queue messages", Total: traffic[function].Total + latest.stats[m.UUID].Invoked, At: latest.at}
 		}
-		b.AddBox(box)
 	}
+	return traffic
 }
 
 func mappingProblem(m *lambda.Mapping, stats lambdaworker.MappingStats) string {
