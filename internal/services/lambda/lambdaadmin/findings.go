@@ -38,7 +38,7 @@ func (s *service) addProblems(facts *trouble.Facts) {
 		}
 		allowed = append(allowed, m)
 	}
-	facts.Problems = append(facts.Problems, s.problems(allowed, facts.Now, idle...)...)
+	facts.Problems = append(facts.Problems, s.problems(allowed, idle, facts.Now)...)
 }
 
 // deniedCaller describes, for a finding's text, the principal for which the queue's policy is evaluated.
@@ -75,9 +75,9 @@ func exempt(m lambda.Mapping, facts *trouble.Facts) trouble.Problem {
 }
 
 // problems examines the enabled mappings. Its one query to the leader also serves the map, which shows the idle ones too.
-func (s *service) problems(enabled []lambda.Mapping, now sqs.Time, idle ...lambda.Mapping) (problems []trouble.Problem) {
+func (s *service) problems(enabled, idle []lambda.Mapping, now sqs.Time) (problems []trouble.Problem) {
 	stats, err := s.statsOf(context.Background(), slices.Concat(enabled, idle))
-	s.keepStats(timedStats{stats, now})
+	s.latestStats.Store(&timedStats{stats, now})
 	for _, m := range enabled {
 		if problem, ok := stalled(m, stats[m.UUID], now); ok {
 			problems = append(problems, problem)

@@ -1,9 +1,7 @@
 package lambdaadmin
 
 import (
-	"runtime"
-	"sync"
-	"weak"
+	"cmp"
 
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
@@ -17,16 +15,6 @@ type timedStats struct {
 	at    sqs.Time
 }
 
-// keptStats holds the timedStats that each service last fetched for its findings, by weak.Pointer[service].
-var keptStats sync.Map
-
-func (s *service) keepStats(latest timedStats) {
-	key := any(weak.Make(s))
-	if _, known := keptStats.Swap(key, latest); !known {
-		runtime.AddCleanup(s, keptStats.Delete, key)
-	}
-}
-
 // addFlow adds the configured functions, and the mappings as arrows.
 func (s *service) addFlow(b *flow.Builder, _ *trouble.Facts) {
 	traffic := s.addMappings(b, s.mappings())
@@ -37,8 +25,7 @@ func (s *service) addFlow(b *flow.Builder, _ *trouble.Facts) {
 
 // addMappings adds the arrows, and returns the traffic that they bring to each function.
 func (s *service) addMappings(b *flow.Builder, mappings []lambda.Mapping) map[trouble.Subject]flow.Traffic {
-	kept, _ := keptStats.Load(weak.Make(s))
-	latest, _ := kept.(timedStats)
+	latest := cmp.Or(s.latestStats.Load(), &timedStats{})
 	traffic := map[trouble.Subject]flow.Traffic{}
 	for _, m := range mappings {
 		function, active := b.Function(m.Function), m.Enabled && m.Status != lambda.Deleting

@@ -23,7 +23,7 @@ func TestFindingsAndMapShareOneLeaderQuery(t *testing.T) {
 		{Key: lambda.Key{UUID: "enabled"}, Config: lambda.Config{Function: "f"}},
 		{Key: lambda.Key{UUID: "idle"}, Config: lambda.Config{Function: "f"}},
 	}
-	s.problems(mappings[:1], 7, mappings[1])
+	s.problems(mappings[:1], mappings[1:], 7)
 	b := flow.NewBuilder("1")
 	if got := s.addMappings(b, mappings)[b.Function("f")]; got.Total != 6 || got.At != 7 || queries != 1 {
 		t.Errorf("got %+v after %d queries, want a total of 6 at time 7 after one", got, queries)

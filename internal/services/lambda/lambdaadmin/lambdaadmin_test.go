@@ -109,7 +109,7 @@ func TestDocsMetrics(t *testing.T) {
 func TestFailedLeaderQueryIsAFinding(t *testing.T) {
 	s := &service{leaderStats: func(context.Context, []string) (statsByUUID, error) { return nil, cluster.ErrNoLeader }}
 	var got []string
-	for _, p := range s.problems([]lambda.Mapping{{QueueName: "active"}, {QueueName: "restored", Paused: true}}, 1) {
+	for _, p := range s.problems([]lambda.Mapping{{QueueName: "active"}, {QueueName: "restored", Paused: true}}, nil, 1) {
 		got = append(got, p.Subject.Name+" "+p.Kind)
 	}
 	if want := []string{"active mapping-not-examined", "restored mapping-stalled"}; !slices.Equal(got, want) {

@@ -6,6 +6,7 @@ package lambdaadmin
 
 import (
 	"context"
+	"sync/atomic"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/internal/cluster/worker"
@@ -26,6 +27,7 @@ type service struct {
 	port        adminapi.Port
 	poller      *lambdaworker.Poller
 	leaderStats func(ctx context.Context, uuids []string) (statsByUUID, error)
+	latestStats atomic.Pointer[timedStats] // fetched for the findings, and reused by the map
 }
 
 // New returns Lambda's part of the admin API. The node must run the worker that lambdaworker.New creates.
