@@ -246,7 +246,7 @@ func (s *server) getDigest(w http.ResponseWriter, _ *http.Request) {
 // refuseCondition responds with 503. As on the API port, a header reports whether the change may still be applied.
 func (s *server) refuseCondition(w http.ResponseWriter, err error) {
 	outcome := "not-applied"
-	if !errors.Is(err, cluster.ErrNoLeader) && !errors.Is(err, cluster.ErrOverloaded) && !errors.Is(err, raftfsm.ErrNotInForce) {
+	if !errors.Is(err, cluster.ErrNoLeader) && !errors.Is(err, cluster.ErrOverloaded) {
 		outcome = "unknown"
 	}
 	w.Header().Set("x-holdfast-outcome", outcome)
