@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"net/http"
 	"slices"
 
@@ -15,7 +14,7 @@ import (
 type QueueTopics struct {
 	Topics     []QueueTopic `json:"topics"`
 	Withheld   int          `json:"withheld"`   // number of topics omitted because the caller may not read them
-	Incomplete bool         `json:"incomplete"` // some topic has more subscriptions than were examined
+	Incomplete bool         `json:"incomplete"` // some subscriptions or targets were not examined
 
 	// DeadLetterSubscriptions are the ARNs of the subscriptions to Topics that use the queue as their dead-letter queue.
 	DeadLetterSubscriptions []string `json:"dead_letter_subscriptions,omitempty"`
@@ -33,14 +32,6 @@ type QueueTopic struct {
 }
 
 func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
-	if r.FormValue("current") == "true" {
-		ctx, cancel := context.WithTimeout(r.Context(), leaderTimeout)
-		defer cancel()
-		if _, err := s.Node.CurrentIdentities(ctx); err != nil { // used as a read barrier for the whole state
-			s.refuse(w, http.StatusServiceUnavailable, "this node cannot catch up with the leader: "+err.Error())
-			return
-		}
-	}
 	key, c, show := pathKey(r), callerOf(r), s.redactor(r)
 	arn := sns.QueueARN{Region: s.Node.Settings().Region, Account: key.Account, Name: key.Name}
 	response := QueueTopics{Topics: []QueueTopic{}}
@@ -67,7 +58,9 @@ func (s *server) getQueueTopics(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if r.FormValue("targets") == "true" {
-		response.DeadLetterTargets = s.deadLetterTargets(r, key)
+		var stopped bool
+		response.DeadLetterTargets, stopped = s.deadLetterTargets(r, key)
+		response.Incomplete = response.Incomplete || stopped
 	}
 	s.respond(w, response)
 }

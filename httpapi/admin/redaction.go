@@ -11,6 +11,7 @@ import (
 
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/sns"
+	"holdfast.internal/trouble"
 )
 
 // redactor hides two things from a caller that may only monitor a topic.
@@ -56,7 +57,7 @@ func (s *server) aliasCipher() cipher.Block {
 
 func (d *redactor) may(action string, topic sns.TopicKey) bool {
 	c := callerOf(d.httpRequest)
-	return c.isOperator() || c.user != nil && d.server.permitCall(d.httpRequest, c, action, topic.Account, topic.Name) == nil
+	return c.isOperator() || c.user != nil && d.server.permitCall(d.httpRequest, c, action, trouble.SubjectOfTopic(topic)) == nil
 }
 
 // seesMessages reports whether the caller could receive the topic's messages.

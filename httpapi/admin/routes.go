@@ -18,7 +18,7 @@ func (s *server) nodeRoutes() []adminapi.Route {
 		adminapi.NewRoute("GET /flow", "GetFlowMap", adminapi.Readers(s.flowTarget), s.whenReady(s.getFlow)),
 		adminapi.NewRoute("GET /history", "GetTotalHistory", adminapi.Readers(adminapi.QueryAccount), s.whenReady(s.getTotalHistory)),
 		adminapi.NewRoute("GET /tasks", "ListRunningTasks", adminapi.Readers(ownAccount), s.whenReady(s.getRunningTasks)),
-		adminapi.NewRoute("GET /caller", "GetCaller", anyCaller, s.whenReady(s.getCaller)).In(adminhttp.Control),
+		adminapi.NewRoute("GET /caller", "GetCaller", anyCaller, s.whenReady(s.whenCurrent(s.getCaller))).In(adminhttp.Control),
 		adminapi.NewRoute("POST /sign-in-codes", "CreateSignInCode", consoleUsers, s.postSignInCode),
 		adminapi.NewRoute("POST /aws/{account}", "CallAPI", awsCallers, s.postAWS).In(adminhttp.Actions),
 		adminapi.NewRoute("GET /members", "ListMembers", operatorOnly, s.getMembers).In(adminhttp.Control),
@@ -65,7 +65,7 @@ func (s *server) queueRoutes() []adminapi.Route {
 		adminapi.NewRoute("DELETE /queues/{account}/{name}", "DeleteQueue", adminapi.Admins(pathQueue, "sqs:DeleteQueue"), s.deleteQueue),
 		adminapi.NewRoute("POST /queues/{account}/{name}/messages", "SendMessage", adminapi.Admins(pathQueue, "sqs:SendMessage"), s.postMessage),
 		adminapi.NewRoute("GET /queues/{account}/{name}/origins", "ListQueueOrigins", read, s.whenReady(s.getOrigins)),
-		adminapi.NewRoute("GET /queues/{account}/{name}/topics", "ListQueueTopics", read, s.whenReady(s.getQueueTopics)),
+		adminapi.NewRoute("GET /queues/{account}/{name}/topics", "ListQueueTopics", read, s.whenReady(s.whenCurrent(s.getQueueTopics))),
 		adminapi.NewRoute("GET /queues/{account}/{name}/tail", "TailQueue", tailReaders, s.whenReady(s.getTail)).In(adminhttp.Streams),
 		adminapi.NewRoute("GET /queues/{account}/{name}/history", "GetQueueHistory", read, s.whenReady(s.getQueueHistory)),
 		adminapi.NewRoute("GET /messages/{id}/trace", "TraceMessage", adminapi.Readers(ownAccount), s.whenReady(s.getTrace)).In(adminhttp.Control), // traces already run one at a time

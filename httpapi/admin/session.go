@@ -99,7 +99,12 @@ func (s *Session) May(method, path string) error {
 // dryRun returns the handler that Session.May uses in place of the route's own. It only checks authorization.
 func (s *server) dryRun(route adminapi.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if err := r.Context().Value(sessionKey{}).(*Session).admit(r, route); err != nil {
+		session := r.Context().Value(sessionKey{}).(*Session)
+		err := session.admit(r, route)
+		if err == nil {
+			err = session.admitCall(r)
+		}
+		if err != nil {
 			s.fail(w, err)
 		}
 	}

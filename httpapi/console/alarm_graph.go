@@ -33,7 +33,7 @@ type alarmSeries struct {
 
 // graphOf reads an alarm's series through the API, which decides whether the user may see it.
 func (v *request) graphOf(account, name string) (g alarmGraph) {
-	if g.Problem = v.session.MayCall("cloudwatch:DescribeAlarms", account, name); g.Problem != nil {
+	if g.Problem = v.mayRead("cloudwatch:DescribeAlarms", alarmSubject(account, name)); g.Problem != nil {
 		return g
 	}
 	ctx, cancel := context.WithTimeout(v.httpRequest.Context(), metricPatience)

@@ -10,6 +10,7 @@ import (
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/httpapi/awsclient"
+	"holdfast.internal/trouble"
 )
 
 // api calls AWS actions as the signed-in user.
@@ -25,7 +26,7 @@ type api struct {
 func (v *request) api(account string) *api {
 	a := &api{url: v.session.APIURL}
 	a.Clients = awsclient.New(v.session.Caller.ARNs(), account, !v.session.Caller.QueuePoliciesEnforced, func(r *http.Request) (*http.Response, error) {
-		if slices.Contains(v.session.NotReady, "no leader") { // the API would wait for one, whatever the request's deadline
+		if v.hasNoLeader() { // the API would wait for one, whatever the request's deadline
 			return nil, refusef(http.StatusServiceUnavailable, "this node is not ready (%s)", v.notReady())
 		}
 		response, err := v.session.Do(r)
@@ -56,13 +57,18 @@ func (a *api) routeError(err error) *admin.RouteError {
 	return problem
 }
 
-// mayCall returns nil if the user may call an action on a resource, and otherwise the reason why not. name is
-// that of a trouble.Subject, or empty for a resource that is about to be created.
-func (v *request) mayCall(action, account, name string) error {
+// mayCall returns nil if the user may call an action on a resource, and otherwise the reason why not. A resource
+// that is about to be created has only an account.
+func (v *request) mayCall(action string, on trouble.Subject) error {
 	if v.server.Mode != Full {
 		return errReadOnly
 	}
-	return v.session.MayCall(action, account, name)
+	return v.mayRead(action, on)
+}
+
+// mayRead is mayCall for an action that changes nothing.
+func (v *request) mayRead(action string, on trouble.Subject) error {
+	return v.session.May(http.MethodPost, pathOf("aws", on.Account)+viewQuery{"action": action, "type": string(on.Type), "name": on.Name}.With())
 }
 
 // isMissing reports whether an API or an admin route did not find a resource.

@@ -25,7 +25,7 @@ func busPages() []page {
 		withForm("/rules/create", createRule), withForm("/rule/edit", withNested(editRule)), withForm("/rule/delete", withNested(deleteRule)),
 		withChanges("/rule", withNested(switchRule), toEnable, toDisable),
 		withForm("/rule/targets/add", withNested(addTarget)), withForm("/rule/target/edit", withNested(editTarget)), withForm("/rule/target/remove", withNested(removeTarget)),
-		withForm("/rule/redrive", withNested(redriveRuleTarget)),
+		withForm("/rule/redrive", withNested(redriveRuleTarget)), withForm("/rule/redrive/cancel", withNested(redriveRuleTarget)),
 	)
 }
 

@@ -41,13 +41,14 @@ type failure struct {
 
 	Submitted  bool   // the request was meant to change something
 	AtOverview bool   // the overview itself failed
+	AfterForm  bool   // a banner reports a change, which this failure does not affect
 	List, Name string // for a queue or topic that was not found: its section, and ACCOUNT/NAME
 }
 
 func (v *request) failure(shown admin.RouteError) failure {
 	f := failure{
 		RouteError: shown, QueuePath: v.queueToReturnTo(shown.Status),
-		Submitted: v.httpRequest.Method == http.MethodPost, AtOverview: v.path() == "/",
+		Submitted: v.httpRequest.Method == http.MethodPost, AtOverview: v.path() == "/", AfterForm: v.banner.Text != "",
 	}
 	if name := v.httpRequest.PathValue("name"); shown.Status == http.StatusNotFound && name != "" {
 		if section, _, _ := strings.Cut(strings.TrimPrefix(v.path(), "/"), "/"); section == "queues" || section == "topics" {

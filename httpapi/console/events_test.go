@@ -2,7 +2,9 @@ package console_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -66,7 +68,7 @@ func TestBusForms(t *testing.T) {
 	s.submit(form, "Name", "old", "Description", "first").want(400, "already exists").pointsAt(t, "Name")
 	s.submit(form, "Name", "shop", "Account", "1").want(400).pointsAt(t, "Account")
 	s.submit(form, "Name", "..", "Description", "<i>").want(200, "Bus created")
-	bus := s.click(s.submit(form, "Name", "..", "Description", "<i>"), "View bus").want(200, "&lt;i&gt;").lacks("<i>")
+	bus := s.submit(form, "Name", "..", "Description", "<i>").want(200, "&lt;i&gt;").lacks("<i>")
 
 	before := s.eventBridge("DescribeEventBus", `{"Name":"old"}`)
 	s.submit(s.get("/bus/edit?account="+ownAccount+"&name=old"), "Description", "").want(200, "Bus updated")
@@ -97,7 +99,7 @@ func TestNewUserRoutesAnEventToAQueue(t *testing.T) {
 		s.submit(s.click(created, "Add target"), "Destination", "reviews").want(200, "Target created")
 		s.submit(s.click(bus, "Send event"), "source", "shop", "type", "marker").want(200, "Event sent")
 		s.awaitText("/console/queues/"+account+"/reviews", "marker")
-		s.click(created, "View rule").want(200, "queue reviews", `"rule invocations">1<`)
+		s.do("GET", created.URL.String(), "").want(200, "queue reviews", `"rule invocations">1<`)
 	}
 }
 
@@ -219,9 +221,9 @@ func TestFindingLeadsToTheRedriveOfARulesTarget(t *testing.T) {
 	s.submit(form).want(409, "the target does not exist")
 	late := s.queue("late")
 	s.submit(form, "rate", "0").want(400).pointsAt(t, "rate")
-	done := s.submit(form).want(200, "Redrive started")
+	s.submit(form).want(200, "Redrive started")
 	s.awaitText("/console"+late.page, "marker")
-	s.click(done, "View rule").want(200, "1 redriven", "Redrive…")
+	s.get("/rule"+ordersRuleQuery).want(200, "1 redriven", "Redrive…")
 
 	user := s.signInAs(ownAccount, "*")
 	s.changeIdentities(iam.PutUserPolicy{
@@ -229,6 +231,53 @@ func TestFindingLeadsToTheRedriveOfARulesTarget(t *testing.T) {
 	})
 	s.apply(raftfsm.SetSetting{Name: "access", Value: "enforce"})
 	s.get(dead.page + "/redrive").want(200).lacks("orders")
+}
+
+func TestCancelingATargetsRedrive(t *testing.T) {
+	for _, kind := range []string{"rule", "schedule"} {
+		s, page := newSiteWith(t, services.All()), "/"+kind+ordersRuleQuery
+		destination := `"Arn":"arn:aws:lambda:us-east-1:` + ownAccount + `:function:late","DeadLetterConfig":{"Arn":"` + s.queue("dead").arn + `"}`
+		if kind == "rule" {
+			s.ordersRule(`{"Id":"a",` + destination + `}`)
+			s.submit(s.get("/bus/send"+defaultBusQuery), "source", "shop", "type", "marker").want(200)
+		} else {
+			s.putSchedule("POST", "orders", `"ScheduleExpression":"at(2001-01-01T00:00:00)"`, destination)
+		}
+		s.awaitText("/queues/"+ownAccount+"/dead", `"visible":1`)
+		s.submit(s.get("/functions/create"), "Name", "late", "URL", "http://127.0.0.1:21100/").want(200)
+		subscription := regexp.MustCompile(`"subscription":"([^"]+)"`).FindStringSubmatch(s.state("/queues/" + ownAccount + "/dead/topics?targets=true").HTML)[1]
+		s.do("POST", s.admin+"/subscriptions/"+subscription+"/pause", "", "Content-Type", "application/json").want(200) // keeps the redrive running
+		running := s.submit(s.click(s.get(page).lacks("Cancel redrive"), "Redrive…")).want(200, "Redrive started")
+
+		operator := s.admin
+		s.signInAs(ownAccount, "holdfast:Read")
+		s.get(page).want(200, "disabled>Cancel redrive")
+		s.post("/"+kind+"/redrive/cancel"+ordersRuleQuery+"&subscription="+subscription, nil).want(403, "holdfast:Admin")
+		s.admin = operator
+		for range 2 {
+			s.pressDirect(running, "Cancel redrive").want(200, "Redrive canceled", "<dd>canceled").lacks("Cancel redrive")
+		}
+	}
+}
+
+func TestRedrivePageStopsCheckingTargetsThatTheUserMayNotRead(t *testing.T) {
+	s := newSiteWith(t, services.All())
+	dead, targets := s.queue("dead"), ""
+	for _, id := range "abcde" {
+		targets += `,{"Id":"` + string(id) + `","Arn":"` + queuePrefix + `q","DeadLetterConfig":{"Arn":"` + dead.arn + `"}}`
+	}
+	user := s.signInAs(ownAccount, "*")
+	s.changeIdentities(iam.PutUserPolicy{
+		Account: ownAccount, User: user, Policy: "deny", Document: `{"Statement":{"Effect":"Deny","Action":"*","Resource":"arn:aws:events:*:*:rule/*"}}`,
+	})
+	for i := range 201 {
+		if i == 200 {
+			s.get(dead.page + "/redrive").want(200).lacks("too many")
+		}
+		s.eventBridge("PutRule", fmt.Sprintf(`{"Name":"r%d","EventPattern":"{\"source\":[\"shop\"]}"}`, i)).want(200)
+		s.eventBridge("PutTargets", fmt.Sprintf(`{"Rule":"r%d","Targets":[%s]}`, i, targets[1:])).want(200)
+	}
+	s.get(dead.page+"/redrive").want(200, "too many").lacks("Redrive target")
 }
 
 func TestEventFormsRespectPermissions(t *testing.T) {

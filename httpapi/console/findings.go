@@ -109,7 +109,7 @@ func (v *request) fixFor(f trouble.Finding) action {
 		fix.Path, fix.Primary = "/queues/create"+viewQuery{"account": account}.With(), false
 		return fix
 	case "topic dead-letter-queue-gone", "topic no-subscription-dead-letter-queue":
-		denied := v.mayCall("sns:SetSubscriptionAttributes", account, name)
+		denied := v.mayCall("sns:SetSubscriptionAttributes", topicSubject(account, name))
 		return action{Label: "Edit subscriptions", Path: subjectPath(f.Subject) + "#subscriptions", Denied: denied}
 	}
 	return v.targetFixFor(f)

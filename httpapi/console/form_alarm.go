@@ -75,7 +75,7 @@ func alarmSubject(account, name string) trouble.Subject {
 
 // mayPutAlarm includes DescribeAlarms, because the forms read an alarm before they replace it.
 func (v *request) mayPutAlarm(account, name string) error {
-	return cmp.Or(v.mayCall("cloudwatch:PutMetricAlarm", account, name), v.mayCall("cloudwatch:DescribeAlarms", account, name))
+	return cmp.Or(v.mayCall("cloudwatch:PutMetricAlarm", alarmSubject(account, name)), v.mayCall("cloudwatch:DescribeAlarms", alarmSubject(account, name)))
 }
 
 // createAlarmButton returns the button for a new alarm. query may name an account, and a queue or topic to watch.
@@ -159,7 +159,7 @@ func (v *request) changeAlarmButton(account, name string, change stateChange) (b
 	if change == toDelete {
 		call, suffix = "DeleteAlarms", ""
 	}
-	button = change.button("/alarm", viewQuery{"account": account, "name": name}.With(), v.mayCall("cloudwatch:"+call, account, name))
+	button = change.button("/alarm", viewQuery{"account": account, "name": name}.With(), v.mayCall("cloudwatch:"+call, alarmSubject(account, name)))
 	button.Label += suffix
 	return button, call
 }

@@ -42,7 +42,7 @@ func createBus(v *request) error {
 }
 
 func (v *request) editBusButton(b busRef) action {
-	return action{Label: "Edit", Path: b.Page("/edit"), Denied: v.mayCall("events:UpdateEventBus", b.Account, b.Name)}
+	return action{Label: "Edit", Path: b.Page("/edit"), Denied: v.mayCall("events:UpdateEventBus", b.subject())}
 }
 
 func editBus(v *request) error {
@@ -62,7 +62,7 @@ func editBus(v *request) error {
 }
 
 func (v *request) deleteBusButton(b busRef) action {
-	return toDelete.button("/bus", viewQuery{"account": b.Account, "name": b.Name}.With(), v.mayCall("events:DeleteEventBus", b.Account, b.Name))
+	return toDelete.button("/bus", viewQuery{"account": b.Account, "name": b.Name}.With(), v.mayCall("events:DeleteEventBus", b.subject()))
 }
 
 func deleteBus(v *request) error {

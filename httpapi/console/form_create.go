@@ -7,12 +7,13 @@ import (
 	"strconv"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/trouble"
 )
 
 // createButton returns the button that opens a section's creation form, preserving the current list's account filter.
 func (v *request) createButton(noun, section, call string) action {
 	path := pathOf(section, "create") + v.viewQuery("account").With()
-	return action{Label: "Create " + noun, Path: path, Primary: true, Denied: v.mayCall(call, v.listedAccount(), "")}
+	return action{Label: "Create " + noun, Path: path, Primary: true, Denied: v.mayCall(call, trouble.Subject{Account: v.listedAccount()})}
 }
 
 // listedAccount returns the account in the query, or else the user's own.

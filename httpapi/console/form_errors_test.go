@@ -48,9 +48,10 @@ func TestRejectedFormsPointAtTheField(t *testing.T) {
 	}
 }
 
-func TestDonePageShowsNoTextFromItsURL(t *testing.T) {
+func TestBannerShowsNoTextFromItsURL(t *testing.T) {
 	s := newSite(t)
-	s.get("/done?noun=alarm&verb=created&type=alarm&account="+ownAccount+"&name=call+555").want(200, "Alarm created", "View alarm<").lacks("call 555")
-	s.get("/done?noun=bus&verb=deleted&type=bus").want(200, "Bus deleted", "View buses")
-	s.get("/done?noun=call+555&verb=created&type=alarm").want(404)
+	s.get("/topics?done=topic+deleted").want(200, "Topic deleted.")
+	for _, done := range []string{"call+555+deleted", "topic+555", "topic+555+deleted", "555"} {
+		s.get("/topics?done=" + done).want(200).lacks(`id="done"`)
+	}
 }

@@ -18,7 +18,7 @@ var testEventFields = []field{
 }
 
 func (v *request) sendEventButton(b busRef) action {
-	return action{Label: "Send event", Path: b.Page("/send"), Denied: v.mayCall("events:PutEvents", b.Account, b.Name)}
+	return action{Label: "Send event", Path: b.Page("/send"), Denied: v.mayCall("events:PutEvents", b.subject())}
 }
 
 func sendEvent(v *request) error {

@@ -91,7 +91,7 @@ func TestFormsAcceptQueueURLsAndDates(t *testing.T) {
 	s.submit(s.get(newsPath+"/subscribe"), "Endpoint", address, "DeadLetterQueue", address).want(200, "Subscription created")
 	s.submit(s.get("/rule/targets/add"+ordersRuleQuery), "Destination", address, "DeadLetterQueue", address).want(200)
 	for range 2 {
-		s.click(s.submit(s.get("/mappings/create"), "Queue", address, "FunctionName", "ship").want(200), "View queue").want(200)
+		s.submit(s.get("/mappings/create"), "Queue", address, "FunctionName", "ship").want(200, "Mapping created", "Send message")
 	}
 	s.submit(s.get("/alarms/create?queue=q"), "AlarmName", "a", "Threshold", "1", "Dimensions", "QueueName="+address).want(200)
 	s.describedAlarms().want(200, `"Value":"q"`)
@@ -155,7 +155,7 @@ func TestFormsRejectNewReferencesToMissingTopicsAndFunctions(t *testing.T) {
 	s.submit(form, "TargetType", "function", "Destination", "typo").want(400, `function "typo" does not exist`).pointsAt(t, "Destination")
 	s.apply(raftfsm.SetSetting{Name: "access", Value: "enforce"})
 	s.signInAs(ownAccount, "events:*", "iam:PassRole", "lambda:InvokeFunction")
-	s.submit(form, "TargetType", "function", "Destination", "typo").want(200)
+	s.submit(form, "TargetType", "function", "Destination", "typo").want(403, "Target created.", "The result cannot be shown") // the user may not view the rule
 }
 
 func TestAlarmFormShowsTheUnit(t *testing.T) {
@@ -221,12 +221,14 @@ type drainingNode struct{ admin.Node }
 
 func (drainingNode) Ready() (bool, []string) { return false, []string{"draining"} }
 
-func TestDonePageOffersTheNextStep(t *testing.T) {
+func TestSavedFormOffersTheNextStep(t *testing.T) {
 	s := newSiteWith(t, services.All())
-	s.click(s.submit(s.get("/buses/create"), "Name", "shop").lacks("Bus created."), "Create rule").want(200, "Create rule on shop")
+	s.click(s.submit(s.get("/buses/create"), "Name", "shop").want(200, "Bus created. Events reach no target"), "Create rule").want(200, "Create rule on shop")
 	s.click(s.submit(s.get("/schedule-groups/create"), "Name", "jobs"), "Create schedule").want(200, `name="original.GroupName" value="jobs"`)
 	s.click(s.submit(s.get("/functions/create"), "Name", "ship", "URL", "http://127.0.0.1:1/"), "Create mapping").want(200, `name="original.FunctionName" value="ship"`)
-	s.get("/done?noun=bus&verb=deleted&type=bus").want(200).lacks("Bus deleted.")
+	s.queue("q")
+	arn := "arn:aws:lambda:us-east-1:" + ownAccount + ":function:ship"
+	s.submit(s.get("/mappings/create?function=ship"), "Queue", "q", "FunctionName", arn).want(200, "Mapping created", "<title>ship")
 }
 
 func TestSubscribingTellsQueueURLsFromWebhooks(t *testing.T) {

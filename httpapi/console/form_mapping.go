@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"holdfast.internal/httpapi/console/bodies"
 	"holdfast.internal/internal/services/lambda"
@@ -46,7 +47,7 @@ func mappingGroups(queue field) []fieldGroup {
 
 // mayChangeMappings names no resource, because policies for mappings have conditions that only the API can evaluate.
 func (v *request) mayChangeMappings(verb, account string) error {
-	return v.mayCall("lambda:"+verb+"EventSourceMapping", cmp.Or(account, v.session.Caller.Account), "")
+	return v.mayCall("lambda:"+verb+"EventSourceMapping", trouble.Subject{Account: cmp.Or(account, v.session.Caller.Account)})
 }
 
 // mappingOrigin returns the page that a form was opened from: the function's if the URL names one, and otherwise the
@@ -94,6 +95,9 @@ func createMapping(v *request) error {
 		f.Values["Queue"] = queueMember.show(a, request["EventSourceArn"]) // it may have been a URL or an ARN
 		if origin.Type == flow.FunctionSubject {
 			origin.Name = f.value("FunctionName")
+			if _, name, isARN := strings.Cut(origin.Name, ":function:"); isARN {
+				origin.Name = name
+			}
 		} else {
 			origin = queueSubject(f.Account, mappedQueue(f.value("Queue")))
 		}

@@ -40,7 +40,7 @@ func TestMappingForms(t *testing.T) {
 		s.submit(form, append(typed, bad[:]...)...).want(400).pointsAt(t, bad[0]).lacks("<i>")
 	}
 	for range 2 { // simulates a double click
-		s.submit(form, typed...).want(200, "Mapping created", "View queue")
+		s.submit(form, typed...).want(200, "Mapping created", "Send message")
 	}
 	s.submit(form, "FunctionName", "ship").want(409, "already exists")
 
@@ -51,7 +51,7 @@ func TestMappingForms(t *testing.T) {
 	s.apply(lambda.UpdateMapping{Key: m.Key, Revision: m.Revision, Config: m.Config})
 	s.settledMapping(lambda.Enabled)
 	for range 2 {
-		s.submit(edit, "MaximumConcurrency", "", "ReportBatchItemFailures", "").want(200, "Mapping updated", "View function")
+		s.submit(edit, "MaximumConcurrency", "", "ReportBatchItemFailures", "").want(200, "Mapping updated", "Create mapping")
 	}
 	m = s.settledMapping(lambda.Enabled)
 	if m.BatchSize != 7 || m.KMSKeyARN == "" || m.MaximumConcurrency != 0 || m.ReportBatchItemFailures ||
@@ -102,7 +102,7 @@ func TestFunctionFormsChangeOnlyTheirFunction(t *testing.T) {
 	}
 	s.submit(form, append(typed, "Name", "pay")...).want(409, "already exists").pointsAt(t, "Name")
 	s.submit(form, typed...)
-	shown := s.click(s.submit(form, typed...).want(200, "Function added"), "View function").want(200, "30 s", "32 calls")
+	shown := s.submit(form, typed...).want(200, "Function added", "30 s", "32 calls")
 	edit := s.click(shown, "Edit")
 	s.submit(edit, "URL", "http://127.0.0.1:1/b").want(200, "Function updated")
 	wantSetting(secretive + ",ship=http://127.0.0.1:1/b")

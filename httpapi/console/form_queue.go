@@ -93,7 +93,7 @@ func createQueue(v *request) error {
 }
 
 func (v *request) editQueueButton(q queueRef) action {
-	return action{Label: "Edit", Path: q.Path("edit"), Denied: v.mayCall("sqs:SetQueueAttributes", q.Account, q.Name)}
+	return action{Label: "Edit", Path: q.Path("edit"), Denied: v.mayCall("sqs:SetQueueAttributes", queueSubject(q.Account, q.Name))}
 }
 
 func editQueue(v *request) error {

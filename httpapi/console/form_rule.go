@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/services/eventbridge/events"
+	"holdfast.internal/trouble"
 )
 
 var initialStateField = field{
@@ -40,7 +41,7 @@ func putRule(ctx context.Context, a *api, rule awsObject) error {
 
 func (v *request) createRuleButton(b busRef) action {
 	path := "/rules/create" + viewQuery{"account": b.Account, "name": b.Name}.With()
-	return action{Label: "Create rule", Path: path, Primary: true, Denied: v.mayCall("events:PutRule", b.Account, "")}
+	return action{Label: "Create rule", Path: path, Primary: true, Denied: v.mayCall("events:PutRule", trouble.Subject{Account: b.Account})}
 }
 
 func createRule(v *request) error {
@@ -66,7 +67,7 @@ func createRule(v *request) error {
 }
 
 func (v *request) editRuleButton(r ruleRef) action {
-	return r.button(v, "Edit", "/rule/edit", "events:PutRule")
+	return v.nestedButton(r.subject(), "Edit", "/rule/edit", "events:PutRule")
 }
 
 func editRule(v *request, r ruleRef) error {
@@ -76,7 +77,7 @@ func editRule(v *request, r ruleRef) error {
 }
 
 func (v *request) changeRuleButton(r ruleRef, change stateChange) action {
-	return change.button("/rule", r.query(), v.mayCall("events:"+change.verb()+"Rule", r.Account, r.fullName()))
+	return change.button("/rule", r.query(), v.mayCall("events:"+change.verb()+"Rule", r.subject()))
 }
 
 func switchRule(v *request, r ruleRef) error {

@@ -85,7 +85,7 @@ func (v *request) changeRuleTarget(a *api, f *resourceForm, t awsObject) error {
 }
 
 func (v *request) addTargetButton(r ruleRef) action {
-	button := r.button(v, "Add target", "/rule/targets/add", "events:PutTargets")
+	button := v.nestedButton(r.subject(), "Add target", "/rule/targets/add", "events:PutTargets")
 	button.Primary = true
 	return button
 }
@@ -114,7 +114,7 @@ func addTarget(v *request, r ruleRef) error {
 }
 
 func (v *request) editTargetButton(r ruleRef, id string) action {
-	button := r.button(v, "Edit", "/rule/target/edit", "events:PutTargets")
+	button := v.nestedButton(r.subject(), "Edit", "/rule/target/edit", "events:PutTargets")
 	button.Path = withParameter(button.Path, "id="+url.QueryEscape(id))
 	return button
 }
@@ -135,7 +135,7 @@ func editTarget(v *request, r ruleRef) error {
 }
 
 func (v *request) removeTargetButton(r ruleRef, id string) action {
-	button := r.button(v, "Remove…", "/rule/target/remove", "events:RemoveTargets")
+	button := v.nestedButton(r.subject(), "Remove…", "/rule/target/remove", "events:RemoveTargets")
 	button.Path, button.Danger = withParameter(button.Path, "id="+url.QueryEscape(id)), true
 	return button
 }

@@ -68,13 +68,13 @@ func (v *request) changeSchedule(a *api, f *resourceForm, schedule awsObject, ow
 
 func (v *request) createScheduleButton() action {
 	path := "/schedules/create" + v.viewQuery("account", "group").With()
-	return action{Label: "Create schedule", Path: path, Primary: true, Denied: v.mayCall("scheduler:CreateSchedule", v.listedAccount(), "")}
+	return action{Label: "Create schedule", Path: path, Primary: true, Denied: v.mayCall("scheduler:CreateSchedule", trouble.Subject{Account: v.listedAccount()})}
 }
 
 func createSchedule(v *request) error {
 	f := formBehind(v.createScheduleButton(), "Create schedule", "", []crumb{{"Schedules", "/schedules"}})
 	group := field{Name: "GroupName", Label: "Group", Parameter: true, Default: scheduler.DefaultGroup, Aliases: []string{"Schedule group"}}
-	if v.notReady() == "" && v.session.MayCall("scheduler:ListScheduleGroups", v.listedAccount(), "") == nil {
+	if v.notReady() == "" && v.mayRead("scheduler:ListScheduleGroups", trouble.Subject{Account: v.listedAccount()}) == nil {
 		groups, _ := v.scheduleGroups(v.listedAccount()) // the form works without suggestions
 		for _, g := range groups {
 			group.Suggestions = append(group.Suggestions, g.Name)
@@ -96,7 +96,7 @@ func createSchedule(v *request) error {
 }
 
 func (v *request) editScheduleButton(s scheduleRef) action {
-	return s.button(v, "Edit", "/schedule/edit", "scheduler:UpdateSchedule")
+	return v.nestedButton(s.subject(), "Edit", "/schedule/edit", "scheduler:UpdateSchedule")
 }
 
 func editSchedule(v *request, s scheduleRef) error {
@@ -136,7 +136,7 @@ func switchSchedule(v *request, s scheduleRef) error {
 }
 
 func (v *request) deleteScheduleButton(s scheduleRef) action {
-	return toDelete.button("/schedule", s.query(), v.mayCall("scheduler:DeleteSchedule", s.Account, s.fullName()))
+	return toDelete.button("/schedule", s.query(), v.mayCall("scheduler:DeleteSchedule", s.subject()))
 }
 
 func deleteSchedule(v *request, s scheduleRef) error {

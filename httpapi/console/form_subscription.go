@@ -57,7 +57,7 @@ func subscriptionGroups(endpoint []field) []fieldGroup {
 }
 
 func (v *request) subscribeButton(t shownTopic) action {
-	return action{Label: "Create subscription", Path: t.Path + "/subscribe", Denied: v.mayCall("sns:Subscribe", t.Account, t.Name)}
+	return action{Label: "Create subscription", Path: t.Path + "/subscribe", Denied: v.mayCall("sns:Subscribe", t.subject())}
 }
 
 func createSubscription(v *request) error {
@@ -100,7 +100,7 @@ func editSubscription(v *request) error {
 	if err != nil {
 		return err
 	}
-	arn, button := t.ARN+":"+sub.ID, action{Label: "Edit", Denied: v.mayCall("sns:SetSubscriptionAttributes", t.Account, t.Name)}
+	arn, button := t.ARN+":"+sub.ID, action{Label: "Edit", Denied: v.mayCall("sns:SetSubscriptionAttributes", t.subject())}
 	f := formBehind(button, "Edit subscription to "+t.Name, t.Account, t.crumbs())
 	f.Groups = subscriptionGroups(fixedEndpointFields)
 	current, err := v.readToShow(v.api(t.Account), func(ctx context.Context, a *api) (awsObject, error) { return a.subscriptionValues(ctx, arn) })

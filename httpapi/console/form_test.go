@@ -61,7 +61,7 @@ func TestCreateQueueForm(t *testing.T) {
 	rejected := s.submit(form, "Name", " orders.fifo ", "Type", "fifo", "ContentBasedDeduplication", "true", "VisibilityTimeout", "99999",
 		"DeadLetterQueue", "dead.fifo").want(400, "VisibilityTimeout.", "Nothing was changed")
 	for range 2 { // simulates a double click
-		s.submit(rejected, "VisibilityTimeout", "60").want(200, "Created the queue orders.fifo")
+		s.submit(rejected, "VisibilityTimeout", "60").want(200, "Queue created", "<title>orders.fifo")
 	}
 	s.state("/queues/"+ownAccount+"/orders.fifo").want(200, `"VisibilityTimeout":"60"`, `"ContentBasedDeduplication":"true"`, dead.arn, `maxReceiveCount\":5`)
 
@@ -89,7 +89,7 @@ func TestEditQueueSendsOnlyChanges(t *testing.T) {
 	s.submit(form).want(200, "nothing was saved")
 
 	q.call("SetQueueAttributes", "Attributes", fieldsOf("DelaySeconds", "7", "Policy", strings.Replace(policy, "SID", "concurrent", 1)))
-	s.submit(form, "VisibilityTimeout", "5", "MaxReceiveCount", "3", "KmsMasterKeyId", "").want(200, "Saved the changes")
+	s.submit(form, "VisibilityTimeout", "5", "MaxReceiveCount", "3", "KmsMasterKeyId", "").want(200, "Queue updated")
 	s.state(q.page).want(200, `"VisibilityTimeout":"5"`, `"DelaySeconds":"7"`, "concurrent", `maxReceiveCount\":3`).lacks("KmsMasterKeyId")
 	s.submit(s.get(q.page+"/edit"), "DeadLetterQueue", "", "Policy", " ").want(200)
 	s.state(q.page).lacks("Policy")
@@ -104,7 +104,7 @@ func TestTopicForms(t *testing.T) {
 	s := newSite(t)
 	const path = "/topics/" + ownAccount + "/events.fifo"
 	s.submit(s.click(s.get("/topics"), "Create topic"), "Name", "events.fifo", "Type", "fifo", "DisplayName", "<i>", "FifoThroughputScope", "MessageGroup").
-		want(200, "Created the topic events.fifo")
+		want(200, "Topic created", "<title>events.fifo")
 	form := s.click(s.get(path), "Edit").want(200, `value="&lt;i&gt;"`, `"MessageGroup" selected`)
 	rejected := s.submit(form, "DisplayName", "Events", "Policy", "{", "SignatureVersion", "2").
 		want(400, "Already saved: DisplayName.", `name="original.DisplayName" value="Events"`, "\n{</textarea>").lacks("Nothing was changed")
@@ -123,7 +123,7 @@ func TestSubscribedQueueReceivesMessages(t *testing.T) {
 			s.apply(setting)
 			form := s.click(s.get(newsPath), "Create subscription")
 			s.submit(form, "Endpoint", "typo").want(400, "queue typo: ", "does not exist", "Nothing was changed")
-			s.submit(form, "Endpoint", "orders", "RawMessageDelivery", "true", "DeadLetterQueue", dead.arn()).want(200, "Subscribed the endpoint")
+			s.submit(form, "Endpoint", "orders", "RawMessageDelivery", "true", "DeadLetterQueue", dead.arn()).want(200, "Subscription created")
 			s.post(newsPath+"/publish", url.Values{"message": {"hello"}}).want(200)
 			orders.holds("hello")
 			for _, q := range []siteQueue{orders, dead} {
@@ -155,10 +155,10 @@ func TestEditSubscription(t *testing.T) {
 	form := open().want(200, `value="lost"`, `value="true" checked`).lacks("<i>")
 	s.submit(form).want(200, "nothing was saved")
 	s.submit(form, "FilterPolicy", `{"a":{"b":["c"]}}`).want(400, "nested", `{"a":{"b":["c"]}}</textarea>`)
-	s.submit(form, "FilterPolicy", `{"a":{"b":["c"]}}`, "FilterPolicyScope", "MessageBody", "RawMessageDelivery", "", "DeadLetterQueue", "").want(200, "Saved")
+	s.submit(form, "FilterPolicy", `{"a":{"b":["c"]}}`, "FilterPolicyScope", "MessageBody", "RawMessageDelivery", "", "DeadLetterQueue", "").want(200, " updated.")
 	s.state(newsPath+"/subscriptions").want(200, `"filter_scope":"MessageBody"`).lacks(`"raw"`, "lost")
-	s.submit(open(), "FilterPolicy", `{"a":["c"]}`, "FilterPolicyScope", "MessageAttributes").want(200, "Saved")
-	s.submit(open(), "FilterPolicy", "").want(200, "Saved")
+	s.submit(open(), "FilterPolicy", `{"a":["c"]}`, "FilterPolicyScope", "MessageAttributes").want(200, " updated.")
+	s.submit(open(), "FilterPolicy", "").want(200, " updated.")
 	s.state(newsPath + "/subscriptions").lacks("filter_policy")
 
 	s.submit(s.get(newsPath+"/subscribe"), "Protocol", "email", "Endpoint", "ann@example.com").want(200, "after the endpoint confirms")
@@ -198,11 +198,13 @@ func TestFormsRespectModeOriginAndPermissions(t *testing.T) {
 	denied("not authorized")
 }
 
-func TestSavedPageTakesNoFreeText(t *testing.T) {
+func TestSavedURLsOfEarlierReleasesLeadToTheResource(t *testing.T) {
 	s := newSite(t)
-	for _, path := range []string{"/queues/1/q/saved?what=call", "/queues/1/call%20us/saved?what=unchanged", "/topics/call/t/saved?what=unchanged"} {
-		s.get(path).want(404)
-	}
+	q := s.queue("q")
+	s.sns("CreateTopic", "Name", "news")
+	s.get(q.page+"/saved?what=unchanged").want(200, "Queue unchanged", "Send message")
+	s.get(newsPath+"/saved?what=subscription-pending").want(200, "the endpoint confirms", "Publish message")
+	s.get(q.page + "/saved?what=call-555").want(200).lacks(`id="done"`)
 }
 
 func TestFormSurvivesAnOutage(t *testing.T) {
@@ -223,11 +225,11 @@ func TestEditQueueKeepsTheOtherHalfOfTheRedrivePolicy(t *testing.T) {
 	concurrent := fieldsOf("RedrivePolicy", `{"deadLetterTargetArn":"`+other.arn+`","maxReceiveCount":7}`)
 
 	q.call("SetQueueAttributes", "Attributes", concurrent)
-	s.submit(form, "MaxReceiveCount", "3").want(200, "Saved")
+	s.submit(form, "MaxReceiveCount", "3").want(200, " updated.")
 	s.state(q.page).want(200, other.arn, `maxReceiveCount\":3`)
 
 	q.call("SetQueueAttributes", "Attributes", concurrent)
-	s.submit(form, "DeadLetterQueue", s.queue("third").name).want(200, "Saved")
+	s.submit(form, "DeadLetterQueue", s.queue("third").name).want(200, " updated.")
 	s.state(q.page).want(200, queuesAt+"third", `maxReceiveCount\":7`)
 
 	q.call("SetQueueAttributes", "Attributes", fieldsOf("RedrivePolicy", ""))
@@ -245,9 +247,9 @@ func TestFilterPolicyIsSavedWithItsScope(t *testing.T) {
 	})
 	t.Run("a new policy does not inherit the scope of a removed one", func(t *testing.T) {
 		s := newNews(t)
-		s.submit(open(s), "FilterPolicyScope", "MessageBody").want(200, "Saved")
-		s.submit(open(s), "FilterPolicy", "").want(200, "Saved")
-		s.submit(open(s).want(200, `"MessageAttributes" selected`), "FilterPolicy", `{"kind":["sport"]}`).want(200, "Saved")
+		s.submit(open(s), "FilterPolicyScope", "MessageBody").want(200, " updated.")
+		s.submit(open(s), "FilterPolicy", "").want(200, " updated.")
+		s.submit(open(s).want(200, `"MessageAttributes" selected`), "FilterPolicy", `{"kind":["sport"]}`).want(200, " updated.")
 		s.state(newsPath+"/subscriptions").want(200, `"filter_scope":"MessageAttributes"`)
 	})
 }

@@ -62,7 +62,7 @@ func createTopic(v *request) error {
 }
 
 func (v *request) editTopicButton(account, name string) action {
-	return action{Label: "Edit", Path: pathOf("topics", account, name, "edit"), Denied: v.mayCall("sns:SetTopicAttributes", account, name)}
+	return action{Label: "Edit", Path: pathOf("topics", account, name, "edit"), Denied: v.mayCall("sns:SetTopicAttributes", topicSubject(account, name))}
 }
 
 func editTopic(v *request) error {

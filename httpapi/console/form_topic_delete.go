@@ -20,7 +20,7 @@ func topicDeletionPages() []page {
 }
 
 func (v *request) deleteTopicButton(t shownTopic) action {
-	return toDelete.button(t.Path, "", v.mayCall("sns:DeleteTopic", t.Account, t.Name))
+	return toDelete.button(t.Path, "", v.mayCall("sns:DeleteTopic", t.subject()))
 }
 
 func pendingDeliveries(n int) string {
@@ -109,7 +109,7 @@ func deleteSubscription(v *request) error {
 	if v.blocksForm(err) {
 		return err
 	}
-	f := formBehind(toDelete.button("", "", v.mayCall("sns:Unsubscribe", t.Account, t.Name)), "Delete subscription to "+t.Name, t.Account, t.crumbs())
+	f := formBehind(toDelete.button("", "", v.mayCall("sns:Unsubscribe", t.subject())), "Delete subscription to "+t.Name, t.Account, t.crumbs())
 	if err == nil {
 		f.Intro = fmt.Sprintf("This cannot be undone. The endpoint %s receives no more messages from the topic. The subscription is deleted with its settings and %s.",
 			t.Endpoint(s.Endpoint).Text, pendingDeliveries(s.Jobs))

@@ -27,7 +27,6 @@ func corePages() []page {
 		{"GET /findings", findingsPage},
 		{"GET /map", mapPage},
 		{"GET /cluster", clusterPage},
-		{"GET /done", donePage},
 
 		{"GET /queues/create", createQueue},
 		{"POST /queues/create", createQueue},

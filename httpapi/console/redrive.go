@@ -21,6 +21,7 @@ type redriveForm struct {
 	Elsewhere     string // CLI command for messages that cannot return to their source queue
 	Subscriptions []subscriptionRef
 	Targets       []redrivableTarget
+	Incomplete    bool // Subscriptions or Targets may lack entries
 }
 
 func redrivePage(v *request) error {
@@ -35,7 +36,7 @@ func redrivePage(v *request) error {
 	if form.Subscriptions, err = v.deadLetterSubscriptions(v.queueRef()); err != nil {
 		return err
 	}
-	if form.Targets, err = v.deadLetterTargets(v.queueRef()); err != nil {
+	if form.Targets, form.Incomplete, err = v.deadLetterTargets(v.queueRef()); err != nil {
 		return err
 	}
 	for _, origin := range form.Origins.Queues {

@@ -23,6 +23,7 @@ type request struct {
 	httpRequest *http.Request
 	session     *admin.Session // nil until the request is authenticated
 	refreshed   bool           // see needsFresh
+	banner      banner
 }
 
 var errReadOnly = refusef(http.StatusForbidden, "the console is read-only (--console read)")

@@ -30,9 +30,9 @@ func withNested[T ruleRef | scheduleRef](serve func(*request, T) error) func(*re
 
 func (n nestedRef) fullName() string { return n.Parent + "/" + n.Name }
 
-// button returns a button for a page about the resource, whose form calls an AWS action.
-func (n nestedRef) button(v *request, label, path, call string) action {
-	return action{Label: label, Path: path + n.query(), Denied: v.mayCall(call, n.Account, n.fullName())}
+// nestedButton returns a button for a page about a rule or schedule, whose form calls an AWS action.
+func (v *request) nestedButton(s trouble.Subject, label, path, call string) action {
+	return action{Label: label, Path: path + nestedRefOf(s).query(), Denied: v.mayCall(call, s)}
 }
 
 func (n nestedRef) query() string {
@@ -122,10 +122,7 @@ func (page *ruleView) addDetails(v *request) {
 	for i := range page.Shown {
 		t := &page.Shown[i]
 		t.Facts = targetFacts(definitions.child(t.ID), ruleTargetGroups)
-		if t.DeadLetterARN != "" {
-			t.Actions = actionBar{v.redriveTargetButton(r.subject(), t.Subscription)}
-		}
-		t.Actions = append(t.Actions, v.editTargetButton(r, t.ID), v.removeTargetButton(r, t.ID))
+		t.Actions = append(v.redriveButtons(r.subject(), t.Target.Target, t.Redrive), v.editTargetButton(r, t.ID), v.removeTargetButton(r, t.ID))
 	}
 	page.Trouble, page.Advice, page.Unexamined = v.findingsAbout(r.subject())
 }

@@ -74,9 +74,7 @@ func schedulePage(v *request, s scheduleRef) error {
 		page.Unevaluated = page.addOccurrences(clustertime.Time(v.session.NowMS))
 		page.Definition = v.optionalDefinition("scheduler:GetSchedule", s.subject(), s.describe)
 		page.Facts = targetFacts(page.Definition.child("Target"), scheduleTargetGroups)
-		if t := schedule.Target; t.DeadLetterARN != "" && t.Subscription != "" {
-			page.Actions = actionBar{v.redriveTargetButton(s.subject(), t.Subscription)}
-		}
+		page.Actions = v.redriveButtons(s.subject(), schedule.Target, page.Redrive)
 		page.Actions = append(page.Actions, v.editScheduleButton(s), v.switchScheduleButton(s, toSwitch(schedule.State != "disabled")), v.deleteScheduleButton(s))
 		page.Trouble, page.Advice, page.Unexamined = v.findingsAbout(s.subject())
 	}

@@ -67,7 +67,8 @@ func createScheduleGroup(v *request) error {
 }
 
 func (v *request) deleteScheduleGroupButton(account, name string) action {
-	return toDelete.button("/schedule-group", viewQuery{"account": account, "name": name}.With(), v.mayCall("scheduler:DeleteScheduleGroup", account, name))
+	group := trouble.Subject{Type: trouble.ScheduleGroupSubject, Account: account, Name: name}
+	return toDelete.button("/schedule-group", viewQuery{"account": account, "name": name}.With(), v.mayCall("scheduler:DeleteScheduleGroup", group))
 }
 
 func deleteScheduleGroup(v *request) error {

@@ -60,7 +60,7 @@ func TestScheduleAndGroupForms(t *testing.T) {
 	groupForm := s.click(s.click(s.get("/schedules"), "Schedule groups"), "Create group")
 	s.submit(groupForm, "Name", "a/b").want(400).pointsAt(t, "Name")
 	s.submit(groupForm, "Name", "jobs").want(200)
-	group := s.click(s.submit(groupForm, "Name", "jobs").want(200, "Schedule group created"), "View group")
+	group := s.submit(groupForm, "Name", "jobs").want(200, "Schedule group created")
 	s.submit(s.get("/schedule-groups/create"), "Name", "jobs").want(409).pointsAt(t, "Name")
 
 	form := s.click(group, "Create schedule").want(200, `<option value="jobs">`)
@@ -81,7 +81,7 @@ func TestScheduleAndGroupForms(t *testing.T) {
 		s.submit(form, append(valid, typed...)...).pointsAt(t, typed[len(typed)-2])
 	}
 	s.submit(form, valid...).want(200)
-	schedule := s.click(s.submit(form, valid...).want(200, "Schedule created"), "View schedule").want(200, "Sat 2100-01-02 00:00:00 UTC", "queue q")
+	schedule := s.submit(form, valid...).want(200, "Schedule created", "Sat 2100-01-02 00:00:00 UTC", "queue q")
 	s.submit(s.click(group, "Create schedule"), valid...).want(409).pointsAt(t, "Name")
 
 	confirmGroup := s.click(s.get("/schedule-groups"), "Delete…").want(200, "has 1 schedule.")

@@ -19,7 +19,7 @@ func schedulePages() []page {
 		[]page{{"GET /schedules", schedulesPage}, {"GET /schedule", withNested(schedulePage)}, {"GET /schedule-groups", scheduleGroupsPage}},
 		withForm("/schedules/create", createSchedule), withForm("/schedule/edit", withNested(editSchedule)), withForm("/schedule/delete", withNested(deleteSchedule)),
 		withChanges("/schedule", withNested(switchSchedule), toEnable, toDisable),
-		withForm("/schedule/redrive", withNested(redriveSchedule)),
+		withForm("/schedule/redrive", withNested(redriveSchedule)), withForm("/schedule/redrive/cancel", withNested(redriveSchedule)),
 		withForm("/schedule-groups/create", createScheduleGroup), withForm("/schedule-group/delete", deleteScheduleGroup),
 	)
 }

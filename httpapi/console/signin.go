@@ -42,6 +42,7 @@ func signedIn(serve func(*request) error) func(*request) error {
 		case reloaded:
 			return v.redirect(here)
 		}
+		v.banner = v.awaitChange()
 		return serve(v)
 	}
 }

@@ -59,6 +59,14 @@ func newSite(t testing.TB, options ...option) *site {
 // newSiteWith is like newSite for a node that runs the given services, or only the built-in ones if there are none.
 func newSiteWith(t testing.TB, list services.List, options ...option) *site {
 	t.Helper()
+	s := startSite(t, list, cluster.Config{Ephemeral: true}, options...)
+	s.await("readiness", func() bool { ready, _ := s.node.Ready(); return ready })
+	return s
+}
+
+// startSite does not wait for the node to become ready.
+func startSite(t testing.TB, list services.List, c cluster.Config, options ...option) *site {
+	t.Helper()
 	start, newAPI := cluster.Start, func(node *cluster.Node, c httpapi.Config) (*httpapi.Server, error) { return httpapi.New(node, c) }
 	if list != nil {
 		start, newAPI = list.StartNode, list.NewAPI
@@ -67,11 +75,10 @@ func newSiteWith(t testing.TB, list services.List, options ...option) *site {
 	s := &site{t: t, services: list, browser: &http.Client{Jar: jar}}
 	began := time.Now()
 	elapsed := func() time.Duration { return time.Since(began) + time.Duration(s.skipped.Load()) }
+	c.DataDir, c.DiskReserve, c.Memory, c.Site = t.TempDir(), 1, 1<<40, delivery.Site{Loopback: true}
+	c.Elapsed, c.Now = elapsed, func() time.Time { return began.Add(elapsed()) }
 	var err error
-	s.node, err = start(t.Context(), cluster.Config{
-		DataDir: t.TempDir(), Ephemeral: true, DiskReserve: 1, Memory: 1 << 40, Logger: slog.New(slog.DiscardHandler),
-		Elapsed: elapsed, Now: func() time.Time { return began.Add(elapsed()) }, Site: delivery.Site{Loopback: true},
-	})
+	s.node, err = start(t.Context(), c)
 	s.must(err)
 	t.Cleanup(func() { s.must(s.node.Close()) })
 
@@ -83,7 +90,6 @@ func newSiteWith(t testing.TB, list services.List, options ...option) *site {
 	t.Cleanup(api.Abort)
 	s.api, s.apiServer = "http://"+port.Addr().String(), api
 	s.serve(s.newPort(options...))
-	s.await("readiness", func() bool { ready, _ := s.node.Ready(); return ready })
 	return s
 }
 

@@ -15,7 +15,7 @@ var targetFactNames = []string{
 // optionalDefinition reads the details that the admin routes lack. It returns nil if the user may not read them, or
 // if the read would wait for a leader.
 func (v *request) optionalDefinition(action string, of trouble.Subject, read objectReader) awsObject {
-	if v.notReady() != "" || v.session.MayCall(action, of.Account, of.Name) != nil {
+	if v.notReady() != "" || v.mayRead(action, of) != nil {
 		return nil
 	}
 	o, _ := read(v.httpRequest.Context(), v.api(of.Account))

@@ -15,6 +15,7 @@ import (
 // targetRedrive is the latest redrive of a target's dead letters.
 type targetRedrive struct {
 	Status         string
+	Running        bool
 	StartedMS      int64
 	Moved, Skipped uint64
 }
@@ -30,7 +31,7 @@ func (v *request) latestTargetRedrive(t targetadmin.Target) *targetRedrive {
 	if t.Subscription == "" || t.DeadLetterARN == "" || v.may(http.MethodGet, route) != nil || v.get(route, &p) != nil || p.StartedMS == 0 {
 		return nil
 	}
-	return &targetRedrive{redriveStatus(&p), p.StartedMS, p.Moved, p.Skipped}
+	return &targetRedrive{redriveStatus(&p), p.Running, p.StartedMS, p.Moved, p.Skipped}
 }
 
 // targetRedrivePath returns the path of the form that redrives a target of source, which is a rule or a schedule.
@@ -45,6 +46,22 @@ func (v *request) redriveTargetButton(source trouble.Subject, subscription strin
 	return action{Label: "Redrive…", Path: targetRedrivePath(source, subscription), Denied: v.may(http.MethodPost, targetRedriveRoute(subscription))}
 }
 
+// redriveButtons returns the button that cancels a target's running redrive, or else the one that starts one.
+func (v *request) redriveButtons(source trouble.Subject, t targetadmin.Target, latest *targetRedrive) actionBar {
+	switch {
+	case latest != nil && latest.Running:
+		return actionBar{v.cancelRedriveButton(source, t.Subscription)}
+	case t.DeadLetterARN != "" && t.Subscription != "":
+		return actionBar{v.redriveTargetButton(source, t.Subscription)}
+	}
+	return nil
+}
+
+func (v *request) cancelRedriveButton(source trouble.Subject, subscription string) action {
+	path := strings.Replace(targetRedrivePath(source, subscription), "?", "/cancel?", 1)
+	return action{Label: "Cancel redrive", Path: path, Direct: true, Denied: v.may(http.MethodDelete, targetRedriveRoute(subscription))}
+}
+
 func redriveRuleTarget(v *request, r ruleRef) error {
 	rule, err := v.readRule(r)
 	if err != nil {
@@ -52,7 +69,7 @@ func redriveRuleTarget(v *request, r ruleRef) error {
 	}
 	for _, t := range rule.Targets {
 		if t.Subscription == v.httpRequest.URL.Query().Get("subscription") {
-			return v.serveTargetRedrive("Redrive target "+t.ID+" of "+r.Name, r.subject(), t.Target, r.crumbs())
+			return v.serveTargetRedrive("target "+t.ID+" of "+r.Name, r.subject(), t.Target, r.crumbs())
 		}
 	}
 	return refusef(http.StatusNotFound, "the rule no longer has this target")
@@ -63,11 +80,14 @@ func redriveSchedule(v *request, s scheduleRef) error {
 	if err != nil {
 		return err
 	}
-	return v.serveTargetRedrive("Redrive schedule "+s.Name, s.subject(), schedule.Target, s.crumbs())
+	return v.serveTargetRedrive("schedule "+s.Name, s.subject(), schedule.Target, s.crumbs())
 }
 
-func (v *request) serveTargetRedrive(title string, source trouble.Subject, t targetadmin.Target, parents []crumb) error {
-	f := formBehind(action{Label: "Start redrive"}, title, source.Account, parents)
+func (v *request) serveTargetRedrive(name string, source trouble.Subject, t targetadmin.Target, parents []crumb) error {
+	if strings.HasSuffix(v.path(), "/cancel") {
+		return v.cancelTargetRedrive(name, source, t, parents)
+	}
+	f := formBehind(action{Label: "Start redrive"}, "Redrive "+name, source.Account, parents)
 	var obstacle error
 	switch {
 	case t.DeadLetterARN == "":
@@ -95,6 +115,24 @@ func (v *request) serveTargetRedrive(title string, source trouble.Subject, t tar
 	})
 }
 
+func (v *request) cancelTargetRedrive(name string, source trouble.Subject, t targetadmin.Target, parents []crumb) error {
+	f := formBehind(v.cancelRedriveButton(source, t.Subscription), "Cancel the redrive of "+name, source.Account, parents)
+	f.Intro = "Messages that have not been redriven yet stay in the dead-letter queue."
+	if t.Subscription == "" {
+		f.Denied = refusef(http.StatusConflict, "no redrive is running")
+		return f.serve(v, func(*api) (string, error) { return "", f.Denied })
+	}
+	return f.serve(v, func(*api) (string, error) {
+		_, err := v.call(http.MethodDelete, targetRedriveRoute(t.Subscription), nil, nil)
+		if statusOf(err) == http.StatusConflict {
+			if latest := v.latestTargetRedrive(t); latest != nil && latest.Status == "canceled" { // a double click
+				err = nil
+			}
+		}
+		return donePath("redrive", "canceled", source), err
+	})
+}
+
 // stillFailing returns the error for a redrive of which every delivery would fail.
 func stillFailing(cause string) error {
 	return refusef(http.StatusConflict, "every delivery would fail again, because %s; fix that first, then reload this page", cause)
@@ -107,33 +145,32 @@ type redrivableTarget struct {
 }
 
 // deadLetterTargets lists the targets that the user may see whose dead-letter queue is q.
-func (v *request) deadLetterTargets(q queueRef) (found []redrivableTarget, err error) {
+func (v *request) deadLetterTargets(q queueRef) (found []redrivableTarget, incomplete bool, err error) {
 	var senders admin.QueueTopics
 	err = v.get(q.Path("topics")+"?targets=true", &senders)
 	for _, t := range senders.DeadLetterTargets {
 		source := trouble.SubjectOfSource(t.SourceARN)
 		found = append(found, redrivableTarget{source, t.ARN, targetRedrivePath(source, t.Subscription)})
 	}
-	return found, err
+	return found, senders.Incomplete, err
 }
 
 // targetFixFor returns the form that fixes a finding about a rule or schedule, or the zero action.
 func (v *request) targetFixFor(f trouble.Finding) action {
-	n := nestedRefOf(f.Subject)
 	switch string(f.Subject.Type) + " " + f.Kind {
 	case "rule rule-never-matches":
-		return n.button(v, "Edit rule", "/rule/edit", "events:PutRule")
+		return v.nestedButton(f.Subject, "Edit rule", "/rule/edit", "events:PutRule")
 	case "rule target-gone", "rule target-denied", "rule target-failing", "rule dead-letter-queue-gone", "rule no-target-dead-letter-queue":
-		fix := n.button(v, "Edit targets", "/rule", "events:PutTargets")
+		fix := v.nestedButton(f.Subject, "Edit targets", "/rule", "events:PutTargets")
 		fix.Path += "#targets"
 		return fix
 	case "schedule target-gone", "schedule target-denied", "schedule dead-letter-queue-gone", "schedule no-target-dead-letter-queue":
-		return n.button(v, "Edit schedule", "/schedule/edit", "scheduler:UpdateSchedule")
+		return v.nestedButton(f.Subject, "Edit schedule", "/schedule/edit", "scheduler:UpdateSchedule")
 	case "schedule schedule-failed":
 		if !strings.Contains(f.Text, "schedule redrive") { // the occurrence was lost
 			break
 		}
-		if schedule, err := v.readSchedule(scheduleRef{n}); err == nil && schedule.Target.Subscription != "" {
+		if schedule, err := v.readSchedule(scheduleRef{nestedRefOf(f.Subject)}); err == nil && schedule.Target.Subscription != "" {
 			return v.redriveTargetButton(f.Subject, schedule.Target.Subscription)
 		}
 	}

@@ -91,8 +91,8 @@ func (v *request) readTopicBackground(t *topicView) (err error) {
 	subject := trouble.Subject{Type: trouble.TopicSubject, Account: t.Account, Name: t.Name}
 	t.Trouble, t.Advice = splitAdvice(v.findingRows(slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return f.Subject != subject })))
 	t.Edit, t.Subscribe = v.editTopicButton(t.Account, t.Name), v.subscribeButton(t.shownTopic)
-	t.editSubscriptionDenied = v.mayCall("sns:SetSubscriptionAttributes", t.Account, t.Name)
-	t.Delete, t.unsubscribeDenied = v.deleteTopicButton(t.shownTopic), v.mayCall("sns:Unsubscribe", t.Account, t.Name)
+	t.editSubscriptionDenied = v.mayCall("sns:SetSubscriptionAttributes", t.subject())
+	t.Delete, t.unsubscribeDenied = v.deleteTopicButton(t.shownTopic), v.mayCall("sns:Unsubscribe", t.subject())
 	if t.History, err = v.history(t.Path); err != nil {
 		return err
 	}

@@ -38,12 +38,12 @@ func (v *request) usageOf(s trouble.Subject, listed ...trouble.SubjectType) *usa
 	for _, a := range m.Arrows {
 		found, ok := useOf(s, a)
 		missing := slices.ContainsFunc(m.Boxes, func(b flow.Box) bool { return b.Subject == found.Subject && b.Missing })
-		if ok && !missing && resourceKinds[found.Type].noun != "" && !slices.Contains(listed, found.Type) {
+		if ok && !missing && sections[found.Type] != "" && !slices.Contains(listed, found.Type) {
 			u.Uses = append(u.Uses, found)
 		}
 	}
 	var watchers cloudwatchadmin.AlarmList
-	if isQueueOrTopic(s) {
+	if s.Type == trouble.QueueSubject || s.Type == trouble.TopicSubject {
 		read("/alarms"+viewQuery{"account": s.Account, string(s.Type): s.Name}.With(), &watchers)
 	}
 	for _, a := range watchers.Alarms {

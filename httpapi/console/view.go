@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -82,6 +83,7 @@ type layout struct {
 	ReadOnly    bool
 	SeesCluster bool
 	NotReady    string
+	Banner      banner
 }
 
 func (v *request) render(page view) error {
@@ -115,13 +117,15 @@ func (v *request) layout(page view) layout {
 	}
 	return layout{
 		view: page, Session: v.session, Node: v.server.Node, ReadOnly: v.server.Mode != Full,
-		SeesCluster: v.seesCluster(), NotReady: v.notReady(),
+		SeesCluster: v.seesCluster(), NotReady: v.notReady(), Banner: v.banner,
 	}
 }
 
 func (v *request) seesCluster() bool { return v.may(http.MethodGet, "/status") == nil }
 
 func (v *request) notReady() string { return strings.Join(v.session.NotReady, "; ") }
+
+func (v *request) hasNoLeader() bool { return slices.Contains(v.session.NotReady, "no leader") }
 
 func (v *request) sendJSON(status int, value any) error {
 	body, err := json.Marshal(value)

@@ -6,23 +6,23 @@ test("a function is added, mapped to a queue, fixed and watched in the browser a
   await node.createQueue("orders");
   const main = page.getByRole("main");
   const follow = (name: string) => main.getByRole("link", { name, exact: true }).first().click();
-  const save = async (button: string, values: Record<string, string>, next: string) => {
+  const save = async (button: string, values: Record<string, string>) => {
     for (const [label, value] of Object.entries(values)) await main.getByLabel(label, { exact: true }).fill(value);
     await main.getByRole("button", { name: button }).click();
-    await follow(next);
+    await expect(main.locator("#done")).toBeVisible();
   };
 
   await page.goto(node.url("/functions"));
   await follow("Add function");
-  await save("Add function", { Name: "ship", URL: `http://127.0.0.1:${port}/broken` }, "View function");
+  await save("Add function", { Name: "ship", URL: `http://127.0.0.1:${port}/broken` });
   await follow("Create mapping");
-  await save("Create mapping", { Queue: "orders" }, "View function");
+  await save("Create mapping", { Queue: "orders" });
   await node.send("orders", "parcel");
   await expect(main.getByRole("cell", { name: /404/ })).toBeVisible();
   await picture(page, "function-failing", wide);
 
   await follow("Edit");
-  await save("Save", { URL: `http://127.0.0.1:${port}/fixed` }, "View function");
+  await save("Save", { URL: `http://127.0.0.1:${port}/fixed` });
   await node.send("orders", "second parcel");
   await expect(
     main
@@ -31,7 +31,7 @@ test("a function is added, mapped to a queue, fixed and watched in the browser a
       .nth(3),
   ).toHaveText("2");
   await expect.poll(() => node.count("orders")).toBeLessThan(2);
-  await save("Disable", {}, "View function");
+  await save("Disable", {});
   await expect(main.getByRole("button", { name: "Enable" })).toBeVisible();
 
   const MetricData = [40, 39, 38, 37, 36, 30, 12, 11, 10, 9, 8, 7].map((minutesAgo) => ({
@@ -43,7 +43,7 @@ test("a function is added, mapped to a queue, fixed and watched in the browser a
   await node.cloudWatch("PutMetricData", { Namespace: "Shop", MetricData });
   await follow("orders");
   await follow("Create alarm");
-  await save("Create alarm", { Name: "late", Namespace: "Shop", "Metric name": "Late", Threshold: "25" }, "View alarm");
+  await save("Create alarm", { Name: "late", Namespace: "Shop", "Metric name": "Late", Threshold: "25" });
   await expect(main.getByRole("figure")).toContainText("Threshold: 25");
   await expect(main.locator("path.series-0").first()).toBeVisible();
   await picture(page, "alarm-graph", wide);

@@ -21,7 +21,7 @@ test("a pause outlasts a settings form that was already open", async ({ page, no
 
   await settings.getByLabel("Visibility timeout").fill("90");
   await press(settings, "Save");
-  await expect(outcome(settings)).toContainText("Saved the changes");
+  await expect(settings.locator("#done")).toHaveText("Queue updated.");
   expect(await node.receive("orders")).toEqual([]);
 
   await follow(page, "View queue");
@@ -38,7 +38,7 @@ test("the form sets both attributes", async ({ page, node }) => {
   await page.getByLabel("Paused until").fill("2099-01-01T00:00:00Z");
   await page.getByLabel("Park a group after receives").fill("3");
   await press(page, "Save");
-  await expect(outcome(page)).toContainText("Saved the changes");
+  await expect(page.locator("#done")).toHaveText("Queue updated.");
   expect(await node.admin("GET", `/queues/${account}/orders.fifo`)).toMatchObject({
     attributes: { PausedUntil: "4070908800", ParkAfterReceives: "3" },
   });

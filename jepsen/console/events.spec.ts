@@ -12,7 +12,6 @@ test("a bus, a rule and a target are created without JavaScript, and deliver an 
   await follow(page, "Create bus");
   await field(page, "Name").fill("shop");
   await press(page, "Create bus");
-  await follow(page, "View bus");
   await follow(page, "Create rule");
   await field(page, "Name").fill("orders");
   await field(page, "Event pattern").fill('{"source": ["checkout"]}');
@@ -23,7 +22,6 @@ test("a bus, a rule and a target are created without JavaScript, and deliver an 
   await expect(field(page, "Name or ARN")).toHaveAccessibleDescription(/does not exist/);
   await node.createQueue("reviews");
   await press(page, "Add target");
-  await follow(page, "View rule");
   await page.getByLabel("Breadcrumbs").getByRole("link", { name: "shop" }).click();
   await follow(page, "Dry run");
   await field(page, "Source").fill("checkout");
@@ -45,16 +43,15 @@ test("a schedule is created, edited and disabled", async ({ page, node }) => {
   await field(page, "Name or ARN").fill("reports");
   await field(page, "Input").fill("\ndaily\nreport");
   await press(page, "Create schedule");
-  await follow(page, "View schedule");
   await expect(page.getByText(/09:00:00 CES?T/)).toHaveCount(10);
   await picture(page, "schedule-recurring");
   await follow(page, "Edit");
   await press(page, "Save");
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Schedule unchanged");
-  await follow(page, "View schedule");
+  await expect(page.locator("#done")).toContainText("Schedule unchanged");
   await press(page, "Disable");
-  await follow(page, "View schedule");
   await expect(page.getByText("The schedule is disabled")).toBeVisible();
+  await page.reload();
+  await expect(page.locator("#done")).toHaveCount(0);
 });
 
 test("a double click sends one event, and the form works again after going back", async ({ page, node }) => {

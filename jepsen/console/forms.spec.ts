@@ -4,7 +4,7 @@ import { account, expect, picture, signIn, test, topicARN } from "./fixtures/ind
 const follow = (page: Page, name: string) => page.getByRole("main").getByRole("link", { name, exact: true }).click();
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 const field = (page: Page, label: string) => page.getByLabel(label, { exact: true });
-const outcome = (page: Page) => page.getByRole("main").getByRole("status");
+const outcome = (page: Page) => page.locator("#done");
 
 for (const javaScriptEnabled of [true, false]) {
   test(`a queue is created and edited ${javaScriptEnabled ? "with" : "without"} JavaScript`, async ({ node, newBrowser, watch }) => {
@@ -28,20 +28,19 @@ for (const javaScriptEnabled of [true, false]) {
     if (javaScriptEnabled) await picture(page, "create-queue-rejected");
     await node.createQueue("dead.fifo", { FifoQueue: "true" });
     await press(page, "Create queue");
-    await expect(outcome(page)).toHaveText("Created the queue orders.fifo.");
+    await expect(outcome(page)).toHaveText("Queue created.");
     expect(await attributes()).toMatchObject({
       dead_letter_queue: `${account}/dead.fifo`,
       attributes: { ContentBasedDeduplication: "true" },
     });
 
-    await follow(page, "View queue");
     await follow(page, "Edit");
     await field(page, "Visibility timeout (seconds)").fill("90");
     await field(page, "Content-based deduplication").uncheck();
     const concurrent = { DelaySeconds: "5", RedriveAllowPolicy: '{"redrivePermission":"allowAll"}' };
     await node.sqs("SetQueueAttributes", { QueueUrl: node.queueURL("orders.fifo"), Attributes: concurrent });
     await press(page, "Save");
-    await expect(outcome(page)).toContainText("Saved the changes");
+    await expect(outcome(page)).toContainText("updated");
     expect(await attributes()).toMatchObject({
       attributes: { ...concurrent, VisibilityTimeout: "90", ContentBasedDeduplication: "false" },
     });
@@ -59,11 +58,9 @@ test("a topic is created, edited and subscribed to under access enforce", async 
   await follow(page, "Create topic");
   await field(page, "Name").fill("events");
   await page.getByRole("button", { name: "Create topic" }).dblclick();
-  await follow(page, "View topic");
   await follow(page, "Edit");
   await field(page, "Display name").fill("<b>Events</b>");
   await press(page, "Save");
-  await follow(page, "View topic");
   await expect(page.getByText("<b>Events</b>")).toBeVisible();
 
   await follow(page, "Create subscription");
@@ -74,11 +71,10 @@ test("a topic is created, edited and subscribed to under access enforce", async 
   await expect(page.getByRole("alert")).toContainText(/FilterPolicy.*Already saved: the access policy of queue orders/s);
   await field(page, "Filter policy").clear();
   await press(page, "Create subscription");
-  await expect(outcome(page)).toContainText("Subscribed");
+  await expect(outcome(page)).toContainText("Subscription created");
   await publish("first");
   expect(await node.receive("orders")).toMatchObject([{ Body: "first" }]);
 
-  await follow(page, "View topic");
   await page
     .getByRole("row", { name: /orders/ })
     .getByRole("link", { name: "Edit" })
@@ -86,7 +82,7 @@ test("a topic is created, edited and subscribed to under access enforce", async 
   await field(page, "Filter policy scope").selectOption("Message body");
   await field(page, "Filter policy").fill('{"order": {"paid": [true]}}');
   await press(page, "Save");
-  await expect(outcome(page)).toContainText("Saved the changes");
+  await expect(outcome(page)).toContainText("updated");
   for (const paid of [false, true]) await publish(JSON.stringify({ order: { paid } }));
   expect(await node.receive("orders")).toMatchObject([{ Body: '{"order":{"paid":true}}' }]);
 });

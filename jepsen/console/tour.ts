@@ -14,7 +14,7 @@ export interface Stop {
 }
 
 /** The ends of the paths that answer with something other than HTML. */
-export const notPages = /\/(body|command|decoded|events)$/;
+export const notPages = /\/(body|command|decoded|events|saved)$/;
 
 /** Every page of the console. */
 export function tour(shop: Shop): Stop[] {
@@ -37,6 +37,10 @@ export function tour(shop: Shop): Stop[] {
         .fill(shop.text + suffix);
       await leaveBy("button", name)(page);
     };
+  const cancelRedrive = async (page: Page) => {
+    await leaveBy("link", /^Redrive/)(page);
+    await page.goto(page.url().replace("/redrive?", "/redrive/cancel?"));
+  };
   const tail = async (page: Page) => {
     await page.getByRole("button", { name: "Start" }).click();
     await expect(page.getByRole("button", { name: "Stop" })).toBeVisible();
@@ -56,7 +60,6 @@ export function tour(shop: Shop): Stop[] {
     { name: "map", path: "/map", quotes: true },
     { name: "map-around", path: `/map?type=alarm&account=${account}&name=${text}`, quotes: true },
     { name: "cluster", path: "/cluster" },
-    { name: "done", path: `/done?noun=alarm&verb=created&type=alarm&account=${account}&name=${text}` },
     { name: "alarms", path: "/alarms", quotes: true },
     { name: "alarm", path: `/alarm?account=${account}&name=${text}`, quotes: true },
     { name: "alarm-create", path: `/alarms/create?queue=${text}` },
@@ -125,10 +128,11 @@ export function tour(shop: Shop): Stop[] {
     { name: "rule", path: `/rule${rule}`, quotes: true },
     ...below("rule", `${rule}&id=audit`, "edit", "enable", "disable", "delete", "targets/add", "target/edit", "target/remove"),
     { name: "rule-redrive", path: `/rule${rule}`, act: leaveBy("link", /^Redrive/) },
+    { name: "rule-redrive-cancel", path: `/rule${rule}`, act: cancelRedrive },
     { name: "schedules", path: "/schedules" },
     { name: "schedule-create", path: "/schedules/create" },
     { name: "schedule", path: `/schedule${rule}`, quotes: true },
-    ...below("schedule", rule, "edit", "enable", "disable", "delete", "redrive"),
+    ...below("schedule", rule, "edit", "enable", "disable", "delete", "redrive", "redrive/cancel"),
     { name: "schedule-groups", path: "/schedule-groups" },
     { name: "schedule-group-create", path: "/schedule-groups/create" },
     ...below("schedule-group", `?account=${account}&name=default`, "delete"),

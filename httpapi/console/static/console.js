@@ -435,7 +435,16 @@
   // The theme is set before the first paint; the rest waits for the page.
   root.classList.add("script");
   applyPreferences();
+  /** Keeps a reload or a shared link from confirming a change again. */
+  function forgetBanner() {
+    if (!document.getElementById("done")) return;
+    const url = new URL(location.href);
+    url.searchParams.delete("done");
+    history.replaceState(null, "", url);
+  }
+
   document.addEventListener("DOMContentLoaded", () => {
+    forgetBanner();
     startPreferences();
     startKeys();
     submitOnce();
