@@ -16,7 +16,7 @@ func addQueueFlow(b *flow.Builder, facts *trouble.Facts) {
 	for _, q := range facts.Queues {
 		box := flow.Box{
 			Subject: queueTarget(q.Queue), Depths: []flow.Depth{{Name: "available", Messages: q.Visible}, {Name: "in flight", Messages: q.InFlight}},
-			Traffic: flow.Traffic{Name: "sent", Total: q.Sent, At: facts.Now},
+			Traffic: flow.Traffic{Name: "sent", Total: q.Sent, At: facts.Now, OwnRate: perSecond(q.Activity.Rates.Sent, q.Activity.Rates.Over)},
 		}
 		if q.Delayed > 0 {
 			box.Depths = append(box.Depths, flow.Depth{Name: "delayed", Messages: q.Delayed})

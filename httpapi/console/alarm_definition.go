@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/pure/metricdata"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
 )
 
 var (
@@ -85,6 +87,32 @@ func alarmIdentity(a *api, alarm awsObject, groups []fieldGroup) map[string]stri
 	}
 	values["Metrics"] = strings.ReplaceAll(fmt.Sprint(queries), "Dimensions:[] ", "")
 	return values
+}
+
+// invalidNames describes the dimensions of an alarm that no queue or topic can have. The API accepts any value.
+func invalidNames(alarm awsObject) (problems []string) {
+	type metric struct {
+		Namespace  string
+		Dimensions []metricdata.Dimension
+	}
+	var metrics []metric
+	for _, query := range memberAs[[]struct{ MetricStat struct{ Metric metric } }](alarm["Metrics"]) {
+		metrics = append(metrics, query.MetricStat.Metric)
+	}
+	if metrics == nil {
+		metrics = []metric{memberAs[metric](alarm)}
+	}
+	for _, m := range metrics {
+		for _, d := range m.Dimensions {
+			switch {
+			case m.Namespace == "AWS/SQS" && d.Name == "QueueName" && !sqs.ValidQueueName(d.Value):
+				problems = append(problems, fmt.Sprintf("%.200q is not a valid queue name", d.Value))
+			case m.Namespace == "AWS/SNS" && d.Name == "TopicName" && sns.ValidateTopicName(d.Value, sns.IsFIFO(d.Value)) != nil:
+				problems = append(problems, fmt.Sprintf("%.200q is not a valid topic name", d.Value))
+			}
+		}
+	}
+	return problems
 }
 
 func dimensionLines(dimensions any) (lines []string) {

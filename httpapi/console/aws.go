@@ -44,12 +44,16 @@ func (a *api) observe(response *http.Response) {
 	a.inDoubt = unknown || a.inDoubt && a.lastStatus >= http.StatusBadRequest
 }
 
-// routeError converts the error from an AWS action into a RouteError with the HTTP status of the last response.
+// routeError converts the error from an AWS action into a RouteError with the HTTP status of the last response, or
+// 429 if it was throttled.
 func (a *api) routeError(err error) *admin.RouteError {
 	if own, ok := errors.AsType[*admin.RouteError](err); ok {
 		return own
 	}
 	problem := &admin.RouteError{Status: max(a.lastStatus, http.StatusBadRequest), Text: awsclient.Cause(err).Error()}
+	if hasErrorCode(err, "RequestThrottled", "Throttled", "Throttling", "ThrottlingException", "TooManyRequestsException") {
+		problem.Status = http.StatusTooManyRequests // the services' 400 and 403 would blame the input or the user
+	}
 	problem.OutcomeUnknown = a.inDoubt
 	if problem.OutcomeUnknown && strings.Contains(problem.Text, "not applied") { // that is true only of the last attempt
 		problem.Text = "the cluster did not confirm the request"

@@ -220,12 +220,8 @@ func busMatchPage(v *request) error {
 			page.Problem = refusef(http.StatusBadRequest, "%s Details: %v", mistake, page.Problem)
 		}
 	}
-	status := statusOf(page.Problem)
-	if status >= http.StatusInternalServerError {
-		return page.Problem
-	}
 	return v.render(view{
-		Template: "bus_match.html", Title: "Dry run · " + page.Ref.Name, Section: "buses", Data: page, Status: status,
+		Template: "bus_match.html", Title: "Dry run · " + page.Ref.Name, Section: "buses", Data: page, Status: statusOf(page.Problem),
 		Crumbs: page.Ref.crumbs(),
 	})
 }

@@ -26,6 +26,12 @@ func statusOf(err error) int {
 	return http.StatusInternalServerError
 }
 
+// outcomeUnknown reports whether a change that failed with err may still be applied.
+func outcomeUnknown(err error) bool {
+	refusal, ok := errors.AsType[*admin.RouteError](err)
+	return ok && refusal.OutcomeUnknown
+}
+
 // noSuchPage handles unknown paths. A GET with a trailing slash is redirected to the path without it.
 func noSuchPage(v *request) error {
 	if path, ok := strings.CutSuffix(v.path(), "/"); ok && v.httpRequest.Method == http.MethodGet {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/console/bodies"
 	"holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/trouble"
@@ -20,7 +21,7 @@ const (
 	neighborhoodBoxes = 12
 )
 
-// mapFindings is how many findings fit above the map.
+// mapFindings is how many findings about boxes fit above the map.
 const mapFindings = 3
 
 // flowView is the data for the template "flow". The browser arranges its boxes (static/flow.js).
@@ -73,18 +74,33 @@ func mapPage(v *request) error {
 	if page.Flow, err = v.loadFlow(page.Query, mapBoxes); err != nil {
 		return err
 	}
+	nodes, nodesErr := v.criticalNodeFindings()
+	for _, f := range nodes {
+		page.Flow.Key += " " + f.Subject.Name + "/" + f.Kind // so that an open page follows them
+	}
 	if !v.polled() {
 		shown := append(slices.Concat(page.Flow.Groups...), page.Flow.Unconnected...)
 		page.Trouble, _, page.Unexamined = v.targetFindings(viewQuery{"only": "trouble"}, func(s trouble.Subject) bool {
 			return slices.ContainsFunc(shown, func(b flowBox) bool { return b.Subject == s })
 		})
 		page.More = max(0, len(page.Trouble)-mapFindings)
-		page.Trouble = page.Trouble[:len(page.Trouble)-page.More]
+		page.Trouble = append(v.findingRows(nodes), page.Trouble[:len(page.Trouble)-page.More]...)
+		page.Unexamined = cmp.Or(page.Unexamined, nodesErr)
 	}
 	return v.render(view{
 		Template: "map.html", Title: "Map", Section: "map", Data: page, Flow: page.Flow,
 		Every: 5 * time.Second, Live: func() live { return live{Rows: []string{page.Flow.Key}} },
 	})
+}
+
+// criticalNodeFindings returns the problems that can stop every path although no box has a finding.
+func (v *request) criticalNodeFindings() ([]trouble.Finding, error) {
+	if !v.seesCluster() {
+		return nil, nil
+	}
+	var c admin.Cluster
+	err := v.get("/cluster", &c)
+	return slices.DeleteFunc(c.Findings, func(f trouble.Finding) bool { return f.Severity != trouble.Critical }), err
 }
 
 // neighborhood returns the map for a resource's page, or nil if the user may not see it.

@@ -99,3 +99,17 @@ func BenchmarkMapOfManyQueues(b *testing.B) {
 	}
 	b.ReportMetric(float64(flow)/float64(list), "map/list")
 }
+
+func TestFirstMapShowsABusyQueueThatIsDrained(t *testing.T) {
+	s := newSite(t)
+	for i := range 50 {
+		s.apply(sqs.CreateQueue{Queue: sqs.QueueKey{Account: ownAccount, Name: fmt.Sprint("idle", i)}})
+	}
+	q := s.newQueue("working", nil)
+	q.send("a")
+	s.apply(sqs.PurgeQueue{Queue: q.key})
+	s.skip(5 * time.Second)
+	s.get("/map").want(200, ">working<", " sent/s")
+	s.skip(2 * time.Second)
+	s.get("/map").want(200, ">working<")
+}

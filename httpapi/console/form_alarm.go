@@ -111,10 +111,19 @@ func createAlarm(v *request) error {
 	})
 }
 
-// changeAlarmDefinition copies the fields that the user changed to an alarm, and checks the topics that it gains.
+// changeAlarmDefinition copies the fields that the user changed to an alarm, and checks the names and topics that it gains.
 func (v *request) changeAlarmDefinition(a *api, f *resourceForm, alarm awsObject) error {
 	before := maps.Clone(alarm)
 	err := f.overlay(a, alarm, f.Groups)
+	metricField, old := "Dimensions", invalidNames(before)
+	if alarm["Metrics"] != nil {
+		metricField = "Metrics"
+	}
+	for _, problem := range invalidNames(alarm) {
+		if err == nil && !slices.Contains(old, problem) {
+			err = f.reject(metricField, "%s, so the alarm would never get data", problem)
+		}
+	}
 	for _, name := range alarmActionMembers {
 		for _, topic := range memberAs[[]string](alarm[name]) {
 			if err == nil && !slices.Contains(memberAs[[]string](before[name]), topic) {

@@ -129,3 +129,16 @@ func TestAlarmGraphShowsTheEvaluatedSeriesToThoseWhoMayReadIt(t *testing.T) {
 	s.signInAs(ownAccount, "holdfast:Read", "cloudwatch:DescribeAlarms", "cloudwatch:GetMetricData")
 	s.get(depthPage).want(200, "<td>-16</td>")
 }
+
+func TestAlarmFormRejectsNamesThatNoQueueOrTopicCanHave(t *testing.T) {
+	s := newSiteWith(t, services.All())
+	form, typed := s.get("/alarms/create?queue=q"), []string{"AlarmName", "depth", "Threshold", "1"}
+	s.submit(form, append(typed, "Dimensions", "QueueName=127.0.0.1:21300/000000000000/dead")...).want(400, "valid queue name").pointsAt(t, "Dimensions")
+	s.submit(form, append(typed, "Namespace", "AWS/SNS", "Dimensions", "TopicName="+newsARN)...).want(400, "valid topic name").pointsAt(t, "Dimensions")
+	asQueue := strings.NewReplacer("Shop", "AWS/SQS", "a=b", "QueueName")
+	s.submit(form, append(typed, "Metrics", asQueue.Replace(doubledDepth))...).want(400, "valid queue name").pointsAt(t, "Metrics")
+	s.submit(form, append(typed, "Namespace", "Shop", "Dimensions", "QueueName=a b")...).want(200, "Alarm created")
+
+	s.cloudWatch("PutMetricAlarm", asQueue.Replace(depthAlarm))
+	s.submit(s.click(s.get(depthPage), "Edit"), "Threshold", "2").want(200, "Alarm updated")
+}

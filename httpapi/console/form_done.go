@@ -57,12 +57,20 @@ func (v *request) awaitChange() banner {
 	switch {
 	case v.httpRequest.Method != http.MethodGet || v.polled() || !slices.Contains(doneNouns, noun) || !slices.Contains(doneVerbs, verb):
 		return banner{}
+	case (verb == "deleted" || verb == "removed") && v.isAboutOne(noun):
+		return banner{}
 	case verb == "unchanged":
 		return banner{Text: capitalized(done) + ", so nothing was saved."}
 	case v.hasNoLeader() || v.get("/caller?current=true", nil) != nil:
 		return banner{capitalized(done) + ". This node may not show the change yet.", true}
 	}
 	return banner{capitalized(done) + "." + doneAdvice[done], true}
+}
+
+// isAboutOne reports whether the page is that of a single resource of a kind, or one below it.
+func (v *request) isAboutOne(noun string) bool {
+	section, _, _ := strings.Cut(strings.TrimPrefix(v.path(), "/"), "/")
+	return section == noun || section == noun+"s" && v.httpRequest.PathValue("name") != ""
 }
 
 // savedPage serves the URLs below a queue or topic to which nodes of earlier releases redirect after a form.

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/services"
 )
 
 var invalidControl = regexp.MustCompile(`name="(\w+)" aria-invalid="true"`)
@@ -54,4 +56,14 @@ func TestBannerShowsNoTextFromItsURL(t *testing.T) {
 	for _, done := range []string{"call+555+deleted", "topic+555", "topic+555+deleted", "555"} {
 		s.get("/topics?done=" + done).want(200).lacks(`id="done"`)
 	}
+}
+
+func TestBannerDoesNotContradictItsPage(t *testing.T) {
+	s := newSiteWith(t, services.All())
+	q, bus := s.queue("q").page, "/bus?account="+ownAccount+"&name=default"
+	for _, path := range []string{q + "?done=queue+deleted", q + "/edit?done=queue+removed", bus + "&done=bus+deleted"} {
+		s.get(path).want(200).lacks(`id="done"`)
+	}
+	s.get(q+"?done=mapping+deleted").want(200, "Mapping deleted.")
+	s.get(bus+"&done=rule+deleted").want(200, "Rule deleted.")
 }

@@ -84,8 +84,11 @@ func (e *sentEvent) findRules(v *request, b busRef, event eventsadmin.Event) {
 // entryError returns the error for an entry of PutEvents that failed although the request succeeded.
 func entryError(code, message string) error {
 	problem := &admin.RouteError{Status: http.StatusBadRequest, Text: strings.TrimSuffix(message, ".") + " (" + code + ")"}
-	if code == "InternalFailure" {
+	switch code {
+	case "InternalFailure":
 		problem.Status, problem.OutcomeUnknown = http.StatusInternalServerError, true
+	case "ThrottlingException":
+		problem.Status = http.StatusTooManyRequests
 	}
 	return problem
 }

@@ -15,10 +15,16 @@ import (
 var (
 	aboutJSON    = regexp.MustCompile(`(?i)json|malformed`)
 	aboutAbsence = regexp.MustCompile(`must not be null|must have length greater than or equal to 1\b`)
+	// bareThrottling matches the throttling messages of the APIs and admin routes that name no cause.
+	bareThrottling = regexp.MustCompile(`^(Rate exceeded|overloaded)\.?( \(\w+\))?$`)
 )
 
 // explain marks the field that a rejection is about. If the API's message is cryptic, it also sets Explanation.
 func (f *resourceForm) explain(problem *admin.RouteError) {
+	if problem.Status == http.StatusTooManyRequests || problem.Status >= http.StatusInternalServerError { // no field is at fault
+		f.Invalid, f.Explanation = "", explainThrottling(problem.Text)
+		return
+	}
 	if f.Invalid == "" {
 		f.Invalid = f.mentionedField(problem)
 	}
@@ -42,6 +48,14 @@ func (f *resourceForm) explain(problem *admin.RouteError) {
 			f.Explanation = "The URL must start with http:// or https://, followed by a host."
 		}
 	}
+}
+
+// explainThrottling returns the possible causes of a throttling error whose message names none, and otherwise "".
+func explainThrottling(message string) string {
+	if !bareThrottling.MatchString(message) {
+		return ""
+	}
+	return "The request was throttled. The cluster may be overloaded or low on memory or disk space, or the account may have exceeded its request rate quota."
 }
 
 // jsonMistake returns a sentence that says where text stops being JSON, or "" if it is JSON.

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"crypto/rand"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -61,16 +60,13 @@ func publishOne(v *request) error {
 	return v.redirect(topic.Path + viewQuery{"published": done.MessageID}.With("index", done.Index))
 }
 
-// renderPublish renders the publish form, keeping the user's input and showing any client error above it.
+// renderPublish renders the publish form, keeping the user's input and showing any error above it.
 func (v *request) renderPublish(p publishView) error {
 	status, title := statusOf(p.Problem), "Publish message"
-	if status >= http.StatusInternalServerError {
-		return p.Problem
-	}
 	if p.DryRun {
 		title = "Dry run"
 	}
-	p.Form, p.Key = v.httpRequest.PostForm, rand.Text()
+	p.Form, p.Key = v.httpRequest.PostForm, v.keyAfter(p.Problem)
 	page := p.subview("publish.html", title, p)
 	page.Status = status
 	return v.render(page)

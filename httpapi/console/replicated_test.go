@@ -93,13 +93,15 @@ func TestFormWithoutQuorumSaysWhetherTheChangeMayHaveHappened(t *testing.T) {
 	t.Parallel()
 	members := newCluster(t, time.Second)
 	s := members[0]
-	form := s.get("/queues/create")
+	s.sns("CreateTopic", "Name", "news")
+	form, subscribe := s.get("/queues/create"), s.get(newsPath+"/subscribe")
 	releaseOne, releaseOther := members[1].peers.hold(), members[2].peers.hold()
 	defer releaseOne()
 	defer releaseOther()
 	s.submit(form, "Name", "proposed").want(503, `value="proposed"`, "may still be applied").lacks("Nothing was changed")
 	s.await("the leader to step down", func() bool { _, reasons := s.node.Ready(); return slices.Contains(reasons, "no leader") })
 	s.submit(form, "Name", "rejected").want(503, `value="rejected"`, "Nothing was changed").lacks("may still")
+	s.submit(subscribe, "Endpoint", "orders").want(503, "no leader").pointsAt(t, "")
 	s.get("/queues?done=queue+deleted").want(200, "Queue deleted. This node may not show the change yet.")
 
 	releaseOne()

@@ -19,10 +19,12 @@ func sendPage(v *request) error { return v.showSend(nil) }
 
 func (v *request) showSend(problem error) error {
 	c, err := v.prepare(http.MethodPost, v.queueRef().Path("messages"))
-	if err != nil {
+	if err != nil && outcomeUnknown(problem) {
+		return problem
+	} else if err != nil {
 		return err
 	}
-	c.Problem = problem
+	c.Problem, c.Key = problem, v.keyAfter(problem)
 	return v.renderWrite("send.html", "Send message", sendForm{c, sqs.IsFIFO(c.Queue.Name), v.httpRequest.PostForm}, problem)
 }
 
@@ -38,7 +40,7 @@ func submitSend(v *request) error {
 		GroupID: strings.TrimSpace(form.Get("group")), DeduplicationID: strings.TrimSpace(form.Get("deduplication")),
 	}, &sent)
 	switch status := statusOf(err); {
-	case status == http.StatusBadRequest, status == http.StatusRequestEntityTooLarge:
+	case status == http.StatusBadRequest, status == http.StatusRequestEntityTooLarge, status >= http.StatusInternalServerError:
 		return v.showSend(err)
 	case err != nil:
 		return err

@@ -52,8 +52,10 @@ type Traffic struct {
 	Total uint64 `json:"total,omitempty"`
 	// At is when Total was read, if that was before the graph was built.
 	At sqs.Time `json:"-"`
-	// PerSecond is derived from the Total of earlier graphs, so that all rates cover the same period. It is nil if there
-	// was no recent one.
+	// OwnRate is the rate per second that the resource measures itself, if it does. It needs no earlier graph.
+	OwnRate float64 `json:"-"`
+	// PerSecond is derived from the Total of earlier graphs, so that all rates cover the same period. If there was no
+	// recent one, it is OwnRate, or nil if that is 0.
 	PerSecond *float64 `json:"per_second,omitempty"`
 }
 

@@ -48,6 +48,9 @@ func (n *node) measureRate(now sqs.Time, previous *Graph) {
 	now = cmp.Or(n.Traffic.At, now)
 	current := reading{now, n.Traffic.Total}
 	n.older, n.newer = current, current
+	if n.Traffic.OwnRate > 0 {
+		n.Traffic.PerSecond = new(n.Traffic.OwnRate)
+	}
 	if previous == nil {
 		return
 	}
@@ -73,7 +76,8 @@ func (n *node) importance() (rank int) {
 		slices.ContainsFunc(n.in, hasProblem) || slices.ContainsFunc(n.out, hasProblem),
 		n.Severity != "",
 		len(n.in)+len(n.out) > 0,
-		n.Traffic.PerSecond != nil && *n.Traffic.PerSecond > 0 || slices.ContainsFunc(n.Depths, func(d Depth) bool { return d.Messages > 0 }),
+		n.Traffic.OwnRate > 0 || n.Traffic.PerSecond != nil && *n.Traffic.PerSecond > 0 ||
+			slices.ContainsFunc(n.Depths, func(d Depth) bool { return d.Messages > 0 }),
 	} {
 		if rank *= 2; holds {
 			rank++
