@@ -2,7 +2,7 @@ package iam
 
 import "holdfast.internal/internal/pure/arns"
 
-// Account is a tenant: it owns users, policies and resources such as queues.
+// Account is a tenant: it owns users, roles, policies and resources such as queues.
 type Account struct {
 	ID      string
 	Name    string // display name; may be empty
@@ -90,7 +90,7 @@ func (c DeleteAccount) apply(d *draft) *Error {
 		return refuse(DeleteConflict, ReasonDefaultAccount, c.ID)
 	case d.Account(c.ID) == nil:
 		return Missing(ReasonNoSuchAccount, c.ID)
-	case len(d.Users(c.ID)) > 0 || len(d.Policies(c.ID)) > 0:
+	case len(d.Users(c.ID)) > 0 || len(d.Roles(c.ID)) > 0 || len(d.Policies(c.ID)) > 0:
 		return refuse(DeleteConflict, ReasonAccountHasIdentities, c.ID)
 	case d.at.HasResources != nil && d.at.HasResources(c.ID):
 		return refuse(DeleteConflict, ReasonAccountHasResources, c.ID)

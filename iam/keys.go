@@ -24,7 +24,7 @@ func (s *State) Key(id string) (*User, *Key) {
 	return u, u.accessKey(id)
 }
 
-// Keys yields the keys of all users.
+// Keys yields the access keys of all users, and the session keys of all roles.
 func (s *State) Keys() iter.Seq[*Key] {
 	return func(yield func(*Key) bool) {
 		for _, u := range s.users {
@@ -32,6 +32,11 @@ func (s *State) Keys() iter.Seq[*Key] {
 				if !yield(&u.Keys[i]) {
 					return
 				}
+			}
+		}
+		for _, r := range s.roles {
+			if r.SessionKey != nil && !yield(r.SessionKey) {
+				return
 			}
 		}
 	}

@@ -9,20 +9,25 @@ import (
 
 // Limits that match those of AWS (IAM user guide, "IAM and AWS STS quotas").
 const (
-	maxUsers       = 5_000 // users per account
-	maxPolicies    = 1_500 // policies per account
-	maxKeys        = 2     // access keys per user
-	maxAttached    = 20    // attached policies per user
-	maxTags        = 50
-	maxPolicySize  = 6_144   // characters in a managed policy, excluding white space
-	maxInlineSize  = 2_048   // characters in all inline policies of a user, excluding white space
-	maxDocument    = 131_072 // characters in a policy document, including white space
-	maxUserName    = 64
-	maxPolicyName  = 128
-	maxPath        = 512
-	maxDescription = 1_000
-	maxTagKey      = 128
-	maxTagValue    = 256
+	maxUsers          = 5_000 // users per account
+	maxRoles          = 5_000 // roles per account
+	maxPolicies       = 1_500 // policies per account
+	maxKeys           = 2     // access keys per user
+	maxAttached       = 20    // attached policies per user or role
+	maxTags           = 50
+	maxPolicySize     = 6_144  // characters in a managed policy, excluding white space
+	maxInlineSize     = 2_048  // characters in all inline policies of a user, excluding white space
+	maxRoleInlineSize = 10_240 // the same of a role
+	maxTrustSize      = 4_096  // characters in a trust policy, excluding white space
+	minMaxSession     = 3_600  // range of the MaxSessionDuration of a role, in seconds
+	maxMaxSession     = 43_200
+	maxDocument       = 131_072 // characters in a policy document, including white space
+	maxUserName       = 64
+	maxPolicyName     = 128
+	maxPath           = 512
+	maxDescription    = 1_000
+	maxTagKey         = 128
+	maxTagValue       = 256
 )
 
 // Limits that have no counterpart in AWS.

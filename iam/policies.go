@@ -3,7 +3,6 @@ package iam
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/semantics"
@@ -12,7 +11,7 @@ import (
 // Policy is an identity policy. Only its newest version is kept.
 type Policy struct {
 	Account     string // BuiltInAccount for a built-in policy; empty for an inline policy
-	Name        string // unique, ignoring case, among the account's and the built-in policies
+	Name        string // unique in the account, ignoring case; see Reserves
 	Path        string
 	ID          string // unique ID with the prefix ANPA, as in AWS
 	Description string
@@ -42,8 +41,16 @@ func (s *State) Policy(account, name string) *Policy {
 // Policies returns an account's managed policies, sorted by name. Built-in policies are not included.
 func (s *State) Policies(account string) []*Policy { return s.policies.of(account) }
 
-// Attachments returns the number of the account's users that p is attached to.
+// Attachments returns the number of the account's users and roles that p is attached to.
 func (s *State) Attachments(account string, p *Policy) (n int) {
+	if p.Account == BuiltInAccount && s.Policy(account, p.Name) != p { // the account's own policy hides a built-in one
+		return 0
+	}
+	for _, r := range s.Roles(account) {
+		if slices.Contains(r.Attached, p.Name) {
+			n++
+		}
+	}
 	for _, u := range s.Users(account) {
 		if slices.Contains(u.Attached, p.Name) {
 			n++
@@ -83,7 +90,7 @@ func (c CreatePolicy) apply(d *draft) *Error {
 	switch {
 	case err != nil:
 		return err
-	case d.Policy(c.Account, c.Policy) != nil:
+	case d.Reserves(c.Account, c.Policy):
 		return refuse(EntityAlreadyExists, ReasonPolicyExists, c.Policy)
 	case len(d.Policies(c.Account)) >= maxPolicies:
 		return overQuota("PoliciesPerAccount", maxPolicies)
@@ -112,10 +119,15 @@ func (c UpdatePolicy) apply(d *draft) *Error {
 			d.copyUser(u).Revision = d.nextRevision
 		}
 	}
+	for _, r := range d.Roles(c.Account) {
+		if slices.Contains(r.Attached, p.Name) {
+			d.copyRole(r).Revision = d.nextRevision
+		}
+	}
 	return nil
 }
 
-// DeletePolicy removes a managed policy. It fails if the policy is attached to a user.
+// DeletePolicy removes a managed policy. It fails if the policy is attached to a user or role.
 type DeletePolicy struct{ Account, Policy string }
 
 func (c DeletePolicy) apply(d *draft) *Error {
@@ -128,28 +140,6 @@ func (c DeletePolicy) apply(d *draft) *Error {
 	}
 	d.policies = d.policies.remove(p.key())
 	return nil
-}
-
-// BuiltInAccount is the account field in the ARNs of the built-in policies, which every account can use.
-const BuiltInAccount = "aws"
-
-// builtIn holds the AWS managed policies of the same names, reduced to the services that Holdfast implements. The
-// result of Apply depends on their names, so adding a policy requires a new state version.
-var builtIn = table[*Policy]{
-	allowing("AdministratorAccess", "ANPABUILTINADMINISTRA", "*"),
-	allowing("AmazonSNSFullAccess", "ANPABUILTINSNSFULLACC", "sns:*"),
-	allowing("AmazonSNSReadOnlyAccess", "ANPABUILTINSNSREADONL", "sns:Get*", "sns:List*", "sns:CheckIfPhoneNumberIsOptedOut"),
-	allowing("AmazonSQSFullAccess", "ANPABUILTINSQSFULLACC", "sqs:*"),
-	allowing("AmazonSQSReadOnlyAccess", "ANPABUILTINSQSREADONL", "sqs:GetQueueAttributes", "sqs:GetQueueUrl",
-		"sqs:ListDeadLetterSourceQueues", "sqs:ListQueues", "sqs:ListMessageMoveTasks", "sqs:ListQueueTags"),
-}
-
-// BuiltInPolicies returns the built-in policies, sorted by name. The caller must not modify them.
-func BuiltInPolicies() []*Policy { return builtIn }
-
-func allowing(name, id string, actions ...string) *Policy {
-	document := `{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["` + strings.Join(actions, `","`) + `"],"Resource":"*"}]}`
-	return &Policy{Account: BuiltInAccount, Name: name, Path: "/", ID: id, Document: document, Version: 1}
 }
 
 // CheckPolicySize rejects a managed policy document that is too large. Proposers call it before parsing the document.

@@ -37,5 +37,11 @@ const (
 	ReasonBadQuota             Reason = "BadQuota"
 	ReasonBadScope             Reason = "BadScope"
 	ReasonRepeatedTag          Reason = "RepeatedTag"
+	ReasonNoSuchRole           Reason = "NoSuchRole"
+	ReasonNoSuchRolePolicy     Reason = "NoSuchRolePolicy"
+	ReasonNotAttachedToRole    Reason = "NotAttachedToRole"
+	ReasonRoleExists           Reason = "RoleExists"
+	ReasonRoleInlineTooLarge   Reason = "RoleInlineTooLarge"
+	ReasonBadMaxSession        Reason = "BadMaxSession"
 	ReasonPanicked             Reason = "Panicked"
 )

@@ -34,3 +34,19 @@ func (c RequirePolicy) apply(d *draft) *Error {
 	}
 	return nil
 }
+
+// RequireRole fails its Update unless a role still has the given ID and tags. See RequireUser.
+type RequireRole struct {
+	Account, Role, ID string
+	Tags              []Tag
+}
+
+func (c RequireRole) apply(d *draft) *Error {
+	switch r := d.Role(c.Account, c.Role); {
+	case r == nil:
+		return Missing(ReasonNoSuchRole, c.Role)
+	case r.ID != c.ID || !slices.Equal(r.Tags, c.Tags):
+		return refuse(ConcurrentModification, ReasonOtherRevision)
+	}
+	return nil
+}

@@ -12,8 +12,8 @@ func (Secret) String() string { return "(secret)" }
 // GoString hides the secret from the %#v verb.
 func (s Secret) GoString() string { return s.String() }
 
-// HasSecrets reports whether any user has a key.
-func (s *State) HasSecrets() bool { return len(s.owners) > 0 }
+// HasSecrets reports whether any user or role has a key.
+func (s *State) HasSecrets() bool { return len(s.owners)+len(s.signers) > 0 }
 
 // MasterKey returns the fingerprint of the single master key that encrypts all secrets. It returns "" if the secrets
 // are in plaintext or there are none.
@@ -39,11 +39,16 @@ type KeySecret struct {
 
 func (c Reseal) apply(d *draft) *Error {
 	for _, sealed := range c.Secrets {
-		u := d.owners[sealed.ID]
-		if u == nil {
+		switch u, r := d.owners[sealed.ID], d.signers[sealed.ID]; {
+		case u != nil:
+			d.copyUser(u).accessKey(sealed.ID).Secret = sealed.Secret
+		case r != nil:
+			key := *r.SessionKey
+			key.Secret = sealed.Secret
+			d.copyRole(r).SessionKey = &key
+		default:
 			return Missing(ReasonNoSuchKey, sealed.ID)
 		}
-		d.copyUser(u).accessKey(sealed.ID).Secret = sealed.Secret
 		d.masterKey = sealed.Secret.MasterKey
 	}
 	for k := range d.Keys() {

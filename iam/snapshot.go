@@ -16,6 +16,9 @@ func StateFields(f *fields.Walk, from *State) *State {
 	if f.Since(deletionsVersion) {
 		s.deletions = fields.Ascending(f, s.deletions, compareRows, deletionFields)
 	}
+	if f.Since(rolesVersion) {
+		s.roles = fields.Ascending(f, s.roles, compareRows, shared(roleFields))
+	}
 	if f.Reading {
 		s.index(f)
 	}
@@ -25,17 +28,29 @@ func StateFields(f *fields.Walk, from *State) *State {
 // index rebuilds the fields that snapshots omit, and rejects a state that no sequence of Updates could produce.
 func (s *State) index(f *fields.Walk) {
 	f.Check(s.revision > 0, "revisions begin at 1")
-	s.owners, s.masterKey = map[string]*User{}, ""
+	s.owners, s.signers, s.masterKey = map[string]*User{}, map[string]*Role{}, ""
 	for _, u := range s.users {
-		f.Check(s.Account(u.Account) != nil, "user without an account")
-		for _, name := range u.Attached {
-			f.Check(s.Policy(u.Account, name) != nil, "attached policy is missing")
-		}
+		s.checkReferences(f, u.Account, u.Attached)
 		for _, k := range u.Keys {
 			f.Check(s.owners[k.ID] == nil, "two access keys have one id")
 			f.Check(s.takes(k.Secret), "secrets under two master keys")
 			s.owners[k.ID], s.masterKey = u, k.Secret.MasterKey
 		}
+	}
+	for _, r := range s.roles {
+		s.checkReferences(f, r.Account, r.Attached)
+		if k := r.SessionKey; k != nil {
+			f.Check(k.ID == SessionKeyID(r.ID) && s.signers[k.ID] == nil, "session key of another role")
+			f.Check(s.takes(k.Secret), "secrets under two master keys")
+			s.signers[k.ID], s.masterKey = r, k.Secret.MasterKey
+		}
+	}
+}
+
+func (s *State) checkReferences(f *fields.Walk, account string, attached []string) {
+	f.Check(s.Account(account) != nil, "user or role without an account")
+	for _, name := range attached {
+		f.Check(s.Policy(account, name) != nil, "attached policy is missing")
 	}
 }
 

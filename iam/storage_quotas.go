@@ -37,14 +37,3 @@ func storageQuotasFields(f *fields.Walk, q StorageQuotas) StorageQuotas {
 	q.QueueMessages = f.Int(q.QueueMessages)
 	return q
 }
-
-// Version returns the state version that the update's changes require, or 0 if every version that supports identities
-// can apply them.
-func (u Update) Version() uint32 {
-	for _, c := range u.Changes {
-		if _, ok := c.(SetStorageQuotas); ok {
-			return storageQuotaVersion
-		}
-	}
-	return 0
-}

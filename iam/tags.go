@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Tag labels a user or a policy. Its key is case-insensitive.
+// Tag labels a user, a role or a policy. Its key is case-insensitive.
 type Tag struct{ Key, Value string }
 
 func (t Tag) key() rowKey { return rowKey{name: t.Key} }
@@ -39,6 +39,22 @@ func (c TagPolicy) apply(d *draft) *Error {
 		return err
 	}
 	p.Tags, err = retag(p.Tags, c.Set, c.Remove)
+	return err
+}
+
+// TagRole removes and sets the tags of a role, as TagUser does for a user.
+type TagRole struct {
+	Account, Role string
+	Set           []Tag
+	Remove        []string
+}
+
+func (c TagRole) apply(d *draft) *Error {
+	r, err := d.editRole(c.Account, c.Role)
+	if err != nil {
+		return err
+	}
+	r.Tags, err = retag(r.Tags, c.Set, c.Remove)
 	return err
 }
 

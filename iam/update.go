@@ -23,7 +23,7 @@ type Change interface {
 type Updated struct {
 	Revision      uint64
 	At            Time
-	ID            string // ID of the last user or policy that the Update created
+	ID            string // ID of the last user, role or policy that the Update created
 	PolicyVersion int    // version produced by the last UpdatePolicy in the Update
 }
 

@@ -3,6 +3,7 @@ package iam
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"holdfast.internal/pure/fields"
@@ -35,18 +36,46 @@ var changeKinds = [...]changeKind{
 	kindOf[DeleteToken](22),
 	kindOf[RequireUser](23),
 	kindOf[RequirePolicy](24),
-	kindOf[SetStorageQuotas](25),
+	kindOf[SetStorageQuotas](25).since(storageQuotaVersion),
+	kindOf[CreateRole](26).since(rolesVersion),
+	kindOf[UpdateRole](27).since(rolesVersion),
+	kindOf[TagRole](28).since(rolesVersion),
+	kindOf[DeleteRole](29).since(rolesVersion),
+	kindOf[AttachRolePolicy](30).since(rolesVersion),
+	kindOf[DetachRolePolicy](31).since(rolesVersion),
+	kindOf[PutRolePolicy](32).since(rolesVersion),
+	kindOf[DeleteRolePolicy](33).since(rolesVersion),
+	kindOf[RequireRole](34).since(rolesVersion),
+	kindOf[AddSessionKey](35).since(rolesVersion),
+	kindOf[RevokeSessions](36).since(rolesVersion),
 }
 
 type changeKind struct {
-	number byte
-	zero   Change
-	is     func(Change) bool
+	number  byte
+	zero    Change
+	is      func(Change) bool
+	version uint32 // state version that introduced the change; 0 if it is as old as Update
 }
 
 func kindOf[C Change](number byte) changeKind {
 	var zero C
-	return changeKind{number, zero, func(c Change) bool { _, ok := c.(C); return ok }}
+	return changeKind{number: number, zero: zero, is: func(c Change) bool { _, ok := c.(C); return ok }}
+}
+
+func (k changeKind) since(version uint32) changeKind {
+	k.version = version
+	return k
+}
+
+// Version returns the state version that the update's changes require, or 0 if every version that supports identities
+// can apply them.
+func (u Update) Version() (version uint32) {
+	for _, k := range changeKinds {
+		if k.version > version && slices.ContainsFunc(u.Changes, k.is) {
+			version = k.version
+		}
+	}
+	return version
 }
 
 // ChangeNames returns the type names of the Update's changes, for displaying log entries.

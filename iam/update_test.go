@@ -2,6 +2,7 @@ package iam
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -19,7 +20,7 @@ const (
 )
 
 var (
-	moment = Moment{Now: 1_000, DefaultAccount: own}
+	moment = Moment{Now: 1_000, Version: rolesVersion, DefaultAccount: own}
 	sealed = Secret{MasterKey: "old", Data: "hidden"}
 )
 
@@ -152,11 +153,12 @@ func TestSecretIsNotPrinted(t *testing.T) {
 	}
 }
 
-func randomChange(r *rand.Rand) Change {
+func randomChange(r *rand.Rand, s *State) Change {
 	pick := func(of ...string) string { return of[r.IntN(len(of))] }
 	account, user, key := pick(own, own, other), pick("ann", "Ann", "bob"), pick("KEY1", "KEY2", "KEY3")
-	policy, text := pick("read", "Write", "AdministratorAccess"), pick("a", "b", "B")
+	policy, text := pick("read", "Write", "AdministratorAccess", "AWSDenyAll"), pick("a", "b", "B")
 	secret, tags := Secret{pick("old", "new"), text}, []Tag{{text, user}}
+	roleID := cmp.Or(s.Role(account, user), &Role{}).ID
 	changes := []Change{
 		CreateAccount{account, text},
 		UpdateAccount{account, &text, &Quotas{Rate: r.IntN(9)}},
@@ -183,6 +185,18 @@ func randomChange(r *rand.Rand) Change {
 		DeleteToken{text},
 		RequireUser{account, user, "arn:aws:iam::" + account + ":user/" + user, tags},
 		RequirePolicy{account, policy, "arn:aws:iam::aws:policy/" + policy, nil},
+		CreateRole{account, user, "", text, 0, text, tags},
+		UpdateRole{account, user, nil, &text, nil},
+		TagRole{account, user, tags, []string{"a"}},
+		DeleteRole{account, user, r.IntN(4) == 0},
+		AttachRolePolicy{account, user, policy},
+		DetachRolePolicy{account, user, policy},
+		PutRolePolicy{account, user, policy, text},
+		DeleteRolePolicy{account, user, policy},
+		RequireRole{account, user, roleID, tags},
+		AddSessionKey{account, user, roleID, secret},
+		RevokeSessions{account, user},
+		Reseal{[]KeySecret{{SessionKeyID(roleID), secret}}},
 	}
 	return changes[r.IntN(len(changes))]
 }
@@ -203,11 +217,11 @@ func grounds(s *State, u *User) string {
 func TestRandomUpdates(t *testing.T) {
 	r, s := rand.New(rand.NewPCG(1, 0)), New()
 	taken, seen := map[reflect.Type]bool{}, map[string]string{}
-	for i := range 10_000 {
-		if i%200 == 0 { // start over regularly, so that empty accounts are also covered
+	for i := range 20_000 {
+		if i%400 == 0 { // start over regularly, so that empty accounts are also covered
 			s, seen = New(), map[string]string{}
 		}
-		u := Update{Changes: []Change{randomChange(r), randomChange(r)}[r.IntN(2):]}
+		u := Update{Changes: []Change{randomChange(r, s), randomChange(r, s)}[r.IntN(2):]}
 		before, ownersBefore := encoded(s), maps.Clone(s.owners)
 		next, result, refusal := s.Apply(moment, u)
 		if !bytes.Equal(encoded(s), before) || !maps.Equal(s.owners, ownersBefore) {
@@ -235,6 +249,7 @@ func TestRandomUpdates(t *testing.T) {
 			}
 			seen[stamp] = now
 		}
+		checkRoles(t, s, u, seen)
 		if !maps.Equal(s.owners, owners) {
 			t.Fatalf("%#v: got owners %v, want %v", u, s.owners, owners)
 		}

@@ -4,30 +4,41 @@ import "holdfast.internal/internal/pure/usage"
 
 var (
 	kindUsers    = &usage.Kind{Name: "users", Class: usage.Definitions, Itemized: true}
+	kindRoles    = &usage.Kind{Name: "roles", Class: usage.Definitions, Itemized: true}
 	kindPolicies = &usage.Kind{Name: "managed policies", Class: usage.Definitions, Itemized: true}
 )
 
 // Estimated memory per object in bytes, excluding the contents of strings.
 const (
 	userMemory       = 300
+	roleMemory       = 600 // includes the session key
 	policyMemory     = 250
 	keyMemory        = 250
-	attachmentMemory = 32 // per policy attached to a user
+	attachmentMemory = 32 // per policy attached to a user or role
 )
 
 // Usage computes the identity counts and memory of each account. Like Apply, it is linear in the number of identities.
 func (s *State) Usage() (ledger usage.Ledger) {
 	for _, u := range s.users {
-		memory := userMemory + len(u.Name) + len(u.Path) + tagsMemory(u.Tags) + len(u.Keys)*keyMemory + len(u.Attached)*attachmentMemory
-		for _, p := range u.Inline {
-			memory += p.memory()
-		}
+		memory := userMemory + len(u.Name) + len(u.Path) + tagsMemory(u.Tags) + len(u.Keys)*keyMemory + policiesMemory(u.Inline, u.Attached)
 		ledger.Add(u.Account, kindUsers, usage.Amount{Count: 1, Memory: memory})
+	}
+	for _, r := range s.roles {
+		memory := roleMemory + len(r.Name) + len(r.Path) + len(r.Description) + len(r.Trust) + tagsMemory(r.Tags) + policiesMemory(r.Inline, r.Attached)
+		ledger.Add(r.Account, kindRoles, usage.Amount{Count: 1, Memory: memory})
 	}
 	for _, p := range s.policies {
 		ledger.Add(p.Account, kindPolicies, usage.Amount{Count: 1, Memory: p.memory()})
 	}
 	return ledger
+}
+
+func policiesMemory(inline []*Policy, attached []string) int {
+	memory := len(attached) * attachmentMemory
+	for _, p := range inline {
+		memory += p.memory()
+	}
+	return memory
 }
 
 func (p *Policy) memory() int {
@@ -41,15 +52,17 @@ func tagsMemory(tags []Tag) (n int) {
 	return n
 }
 
-// Defines returns the account of the first user or managed policy that u creates. It returns "" if u creates neither,
-// or if u.Grows is false.
+// Defines returns the account of the first user, role or managed policy that u creates. It returns "" if u creates
+// none, or if u.Grows is false.
 func (u Update) Defines() string {
 	if !u.Grows() {
 		return ""
 	}
 	for _, c := range u.Changes {
-		switch c := c.(type) { // other changes add little to an existing user or policy
+		switch c := c.(type) { // other changes add little to an existing user, role or policy
 		case CreateUser:
+			return c.Account
+		case CreateRole:
 			return c.Account
 		case CreatePolicy:
 			return c.Account
@@ -64,16 +77,20 @@ func (u Update) Grows() bool {
 	adds := false
 	for _, c := range u.Changes {
 		switch c := c.(type) {
-		case DeleteAccount, DeleteUser, DeleteKey, DeleteToken, DeletePolicy, DeleteUserPolicy, DetachPolicy:
+		case DeleteAccount, DeleteUser, DeleteKey, DeleteToken, DeletePolicy, DeleteUserPolicy, DetachPolicy,
+			DeleteRole, DeleteRolePolicy, DetachRolePolicy, RevokeSessions:
 			return false
-		case PutUserPolicy, AttachPolicy: // not counted as growth: a Deny policy is a common way to lock a user out
+		case PutUserPolicy, AttachPolicy, PutRolePolicy, AttachRolePolicy: // not growth: a Deny policy is a common way to lock someone out
+		case AddSessionKey: // not growth: consumers need credentials to end the backpressure
 		case SetKeyActive:
 			if !c.Active {
 				return false
 			}
-		case CreateAccount, CreateUser, AddKey, AddToken, CreatePolicy:
+		case CreateAccount, CreateUser, CreateRole, AddKey, AddToken, CreatePolicy:
 			adds = true
 		case TagUser:
+			adds = adds || len(c.Set) > 0
+		case TagRole:
 			adds = adds || len(c.Set) > 0
 		case TagPolicy:
 			adds = adds || len(c.Set) > 0

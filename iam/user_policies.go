@@ -8,10 +8,12 @@ import (
 )
 
 // PoliciesOf returns all policies that apply to u, a user of s: inline policies first, then attached policies.
-func (s *State) PoliciesOf(u *User) []*Policy {
-	policies := slices.Clone(u.Inline)
-	for _, name := range u.Attached {
-		policies = append(policies, s.Policy(u.Account, name))
+func (s *State) PoliciesOf(u *User) []*Policy { return s.withAttached(u.Account, u.Inline, u.Attached) }
+
+func (s *State) withAttached(account string, inline []*Policy, attached []string) []*Policy {
+	policies := slices.Clone(inline)
+	for _, name := range attached {
+		policies = append(policies, s.Policy(account, name))
 	}
 	return policies
 }
@@ -29,15 +31,20 @@ func (c AttachPolicy) apply(d *draft) *Error {
 	if err != nil {
 		return err
 	}
-	p := d.Policy(c.Account, c.Policy)
+	return d.attach(&u.Attached, c.Account, c.Policy, "PoliciesPerUser")
+}
+
+// attach adds a managed policy to the sorted list of a user or role.
+func (d *draft) attach(attached *[]string, account, name, quota string) *Error {
+	p := d.Policy(account, name)
 	if p == nil {
-		return Missing(ReasonNoSuchPolicy, c.Policy)
+		return Missing(ReasonNoSuchPolicy, name)
 	}
-	if i, found := slices.BinarySearchFunc(u.Attached, p.Name, CompareNames); !found {
-		u.Attached = slices.Insert(u.Attached, i, p.Name)
+	if i, found := slices.BinarySearchFunc(*attached, p.Name, CompareNames); !found {
+		*attached = slices.Insert(*attached, i, p.Name)
 	}
-	if len(u.Attached) > maxAttached {
-		return overQuota("PoliciesPerUser", maxAttached)
+	if len(*attached) > maxAttached {
+		return overQuota(quota, maxAttached)
 	}
 	return nil
 }
@@ -67,11 +74,14 @@ func (c PutUserPolicy) apply(d *draft) *Error {
 		return err
 	}
 	u.Inline = table[*Policy](u.Inline).put(&Policy{Name: c.Policy, Document: c.Document, Legacy: semantics.IsLegacy(d.at.Version)})
-	size := 0
-	for _, p := range u.Inline {
+	return checkInlineTotal(u.Name, totalSize(u.Inline))
+}
+
+func totalSize(policies []*Policy) (size int) {
+	for _, p := range policies {
 		size += documentSize(p.Document)
 	}
-	return checkInlineTotal(u.Name, size)
+	return size
 }
 
 // DeleteUserPolicy removes an inline policy.

@@ -88,11 +88,19 @@ func (v Verdict) Why(action string) string {
 // evaluation logic" and "Cross-account policy evaluation logic").
 func Decide(q Query) Verdict { return (&inquiry{Query: q}).decide() }
 
+// DecideCounting is Decide for use during apply. steps has the same meaning as in Cache.Allows.
+func DecideCounting(q Query) (v Verdict, steps int) {
+	i := inquiry{Query: q}
+	v = i.decide()
+	return v, stepsOf(i.work)
+}
+
 // inquiry is a Query under evaluation. It records which condition keys the policies have read.
 type inquiry struct {
 	Query
 	read                []fact
 	readTags, readClock bool
+	work                int // see Request.work
 }
 
 func (q *inquiry) decide() Verdict {
@@ -101,7 +109,7 @@ func (q *inquiry) decide() Verdict {
 	if r.budget.exceeded() { // evaluation was cut short and may have missed a Deny
 		v = Verdict{OverLimit: true}
 	}
-	v.ReadTags, v.ReadClock = q.readTags, q.readClock
+	v.ReadTags, v.ReadClock, q.work = q.readTags, q.readClock, r.work
 	return v
 }
 
@@ -112,12 +120,16 @@ func (q *inquiry) weigh(r *Request) Verdict {
 		return identity
 	}
 	resource := q.askResource(r, own)
+	if own && resource.Reason == NoResourceAllow && unicode15.EqualFold(q.Action, assumeRole) {
+		// A trust policy must agree even within its account. If it names only the account, the caller's policies decide.
+		resource, own = q.askResource(r, false), false
+	}
 	switch {
 	case resource.Reason == ResourceDeny, q.Caller.isAnonymous():
 		return resource
 	case own && !identity.Allowed() && resource.Allowed():
 		return resource
-	case own, !identity.Allowed(), resource.Allowed() && q.Caller.isUser():
+	case own, !identity.Allowed(), resource.Allowed() && q.Caller.hasPolicies():
 		return identity
 	}
 	return resource
@@ -125,7 +137,7 @@ func (q *inquiry) weigh(r *Request) Verdict {
 
 // askIdentity evaluates the caller's identity policies. An account's root is always allowed.
 func (q *inquiry) askIdentity(r *Request) Verdict {
-	if !q.Caller.isUser() && !q.Caller.isAnonymous() {
+	if !q.Caller.hasPolicies() && !q.Caller.isAnonymous() {
 		return Verdict{Reason: RootAllow}
 	}
 	v := Verdict{Reason: NoIdentityAllow}
@@ -147,7 +159,7 @@ func (q *inquiry) askResource(r *Request, own bool) Verdict {
 		everybody, account, self := s.names(&r.budget, q.Caller)
 		switch {
 		case s.NotPrincipal: // a user is exempt only if both it and its account are listed
-			return !everybody && (!account || q.Caller.isUser() && !self)
+			return !everybody && (!account || q.Caller.hasPolicies() && !self)
 		case s.Deny:
 			return everybody || account || self
 		case own: // listing the resource's own account defers to its users' identity policies
@@ -164,7 +176,7 @@ func (q *inquiry) askResource(r *Request, own bool) Verdict {
 	return Verdict{Reason: ResourceAllow, Statement: n, Sid: s.Sid}
 }
 
-// names reports whether the statement lists the caller through "*", its account, or its own ARN. New policies may not
+// names reports whether the statement lists the caller through "*", its account, or an ARN of its own. New policies may not
 // have wildcard patterns as principals. In an older policy, a pattern can deny access but never grant it.
 func (s *Statement) names(b *budget, caller *Identity) (everybody, account, self bool) {
 	for _, p := range s.Principals {
@@ -174,7 +186,7 @@ func (s *Statement) names(b *budget, caller *Identity) (everybody, account, self
 			everybody = true
 		case p.Name == caller.Account, p.Name == arns.PartitionOf(caller.ARN).Root(caller.Account):
 			account = true
-		case p.Name == caller.ARN, s.Deny && !s.NotPrincipal && like(b, caller.ARN, p.Name):
+		case p.Name == caller.ARN, p.Name == caller.Session, s.Deny && !s.NotPrincipal && like(b, caller.ARN, p.Name):
 			self = true
 		}
 	}
@@ -238,5 +250,6 @@ var rescueActions = []string{
 // isSharable reports whether a resource policy can grant the action to other accounts.
 func isSharable(action string) bool {
 	service, name, _ := strings.Cut(action, ":")
-	return unicode15.EqualFold(service, "sqs") && containsFold(grantable, name) || unicode15.EqualFold(service, "sns") && isTopicAction(name)
+	return unicode15.EqualFold(action, assumeRole) ||
+		unicode15.EqualFold(service, "sqs") && containsFold(grantable, name) || unicode15.EqualFold(service, "sns") && isTopicAction(name)
 }

@@ -121,6 +121,20 @@ func (r *Resource) DeniesService(action, sourceARN string, now sqs.Time) (denied
 	if !slices.ContainsFunc(r.Policy.statements(), func(s Statement) bool { return s.Deny }) {
 		return false, 0
 	}
+	decision, steps := r.decideService(action, sourceARN, now, true)
+	return decision == Deny, steps
+}
+
+// DecideService is like DeniesService, but also evaluates Allow statements. The resource may be a function, or a role
+// with its trust policy.
+func (r *Resource) DecideService(action, sourceARN string, now sqs.Time) (decision Decision, steps int) {
+	if r.Policy == nil {
+		return NoMatch, 0
+	}
+	return r.decideService(action, sourceARN, now, false)
+}
+
+func (r *Resource) decideService(action, sourceARN string, now sqs.Time, onlyDeny bool) (decision Decision, steps int) {
 	var tags []sqs.Tag
 	if r.Policy.tagged {
 		for _, t := range r.Tags {
@@ -130,9 +144,9 @@ func (r *Resource) DeniesService(action, sourceARN string, now sqs.Time) (denied
 	arn, _ := arns.Parse(sourceARN)
 	from := source{arn.Service + "." + arns.Default.Domain(), sourceARN, arn.Account}
 	request := deliveryRequest(r.ARN)
-	request.Action, request.onlyDeny = action, true
-	decision := r.Policy.decideDelivery(&request, from, tags, int64(now), semantics.DenyVersion)
-	return decision == Deny, stepsOf(request.work)
+	request.Action, request.onlyDeny = action, onlyDeny
+	decision = r.Policy.decideDelivery(&request, from, tags, int64(now), semantics.DenyVersion)
+	return decision, stepsOf(request.work)
 }
 
 func deliveryRequest(queueARN string) Request {

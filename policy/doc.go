@@ -5,10 +5,10 @@
 // The package fails closed. Parse rejects the whole document if it has an unknown element, operator or version, and
 // callers treat a policy that does not parse as allowing nothing.
 //
-// Decide authorizes client requests in the API layer while access control is enforced. Document.Evaluate distinguishes
-// accounts but not users, and decides topic deliveries during apply. Any change to it, to Parse or to the operators
-// must therefore be gated on a state version. A stored policy also keeps the semantics under which it was set: see
-// Document.Legacy.
+// Decide authorizes client requests while access control is enforced, and the deliveries of targets that act as a role.
+// Document.Evaluate distinguishes accounts but not users, and decides other deliveries. Both run during apply, so any
+// change to them, to parsing or to the operators must be gated on a state version. A stored policy also keeps the
+// semantics under which it was set: see Document.Legacy.
 //
 //	document.go                            parsing
 //	evaluate.go condition.go operators.go  evaluating one document
@@ -16,7 +16,7 @@
 //	budget.go                              the cost limit of a decision
 //	legacy.go                              the semantics of earlier releases, and how they differ
 //	warnings.go names.go                   finding parts of a policy that can never match
-//	identity.go                            callers and identity-based policies
+//	identity.go trust.go                   callers and identity-based policies; trust policies
 //	decide.go facts.go                     combining all applicable policies; condition keys
 //	endpoint.go                            applying a Deny on sns:Endpoint to equivalent spellings
 //	strict.go                              checks that apply only to new policies

@@ -77,7 +77,9 @@ func (q *Query) property(key string) (value string, ok bool) {
 		switch {
 		case q.Caller.isAnonymous():
 			return "Anonymous", true
-		case q.Caller.isUser():
+		case q.Caller.Session != "":
+			return "AssumedRole", true
+		case q.Caller.Name != "":
 			return "User", true
 		}
 		return "Account", true

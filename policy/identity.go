@@ -8,14 +8,15 @@ import (
 	"holdfast.internal/internal/pure/arns"
 )
 
-// Identity is a caller: a user or the root of an account. The zero value is an anonymous caller.
+// Identity is a caller: a user, a session of a role, or the root of an account. The zero value is an anonymous caller.
 type Identity struct {
 	Account  string
-	ARN      string
+	ARN      string // for a session, the ARN of its role
 	ID       string
-	Name     string // user name; empty for root
+	Name     string // user name; empty for root and sessions
 	Tags     []Tag
 	Policies []Named
+	Session  string // ARN of the session; empty for other callers
 }
 
 // Tag is a tag on a user, queue or topic.
@@ -52,20 +53,39 @@ func User(state *iam.State, u *iam.User) *Identity { return UserIn(arns.Default,
 
 // UserIn returns the identity of u, with its policies from state parsed.
 func UserIn(partition arns.Partition, state *iam.State, u *iam.User) *Identity {
-	identity := &Identity{Account: u.Account, ARN: u.ARNIn(partition), ID: u.ID, Name: u.Name, Tags: Tags(u.Tags)}
-	for _, p := range state.PoliciesOf(u) {
+	return &Identity{Account: u.Account, ARN: u.ARNIn(partition), ID: u.ID, Name: u.Name, Tags: Tags(u.Tags), Policies: parseAll(state.PoliciesOf(u))}
+}
+
+// RoleIn returns the identity of the sessions of r, with its policies from state parsed. InSession completes it.
+func RoleIn(partition arns.Partition, state *iam.State, r *iam.Role) *Identity {
+	return &Identity{
+		Account: r.Account, ARN: r.ARNIn(partition), ID: r.ID, Tags: Tags(r.Tags), Policies: parseAll(state.PoliciesOfRole(r)),
+		Session: "arn:" + partition.String() + ":sts::" + r.Account + ":assumed-role/" + r.Name + "/",
+	}
+}
+
+// InSession returns the identity of the session with the given name. i must come from RoleIn.
+func (i *Identity) InSession(name string) *Identity {
+	session := *i
+	session.ID, session.Session = i.ID+":"+name, i.Session+name
+	return &session
+}
+
+func parseAll(policies []*iam.Policy) (parsed []Named) {
+	for _, p := range policies {
 		d, err := ParseIdentity(p.Document)
 		if err != nil {
 			d = denyAll
 		} else if p.Legacy {
 			d = d.Legacy()
 		}
-		identity.Policies = append(identity.Policies, Named{p.Name, d})
+		parsed = append(parsed, Named{p.Name, d})
 	}
-	return identity
+	return parsed
 }
 
-func (i *Identity) isUser() bool      { return i.Name != "" }
+// hasPolicies reports whether identity policies apply to the caller, which is the case for users and sessions.
+func (i *Identity) hasPolicies() bool { return i.Name != "" || i.Session != "" }
 func (i *Identity) isAnonymous() bool { return i.Account == "" }
 
 // ParseIdentity parses an identity policy, whose statements must have resources and no principals. Errors wrap

@@ -20,6 +20,9 @@ func filledUpdate() iam.Update {
 		filled[iam.AttachPolicy](), filled[iam.DetachPolicy](), filled[iam.PutUserPolicy](), filled[iam.DeleteUserPolicy](),
 		filled[iam.AddToken](), filled[iam.DeleteToken](), filled[iam.RequireUser](), filled[iam.RequirePolicy](),
 		filled[iam.SetStorageQuotas](),
+		filled[iam.CreateRole](), filled[iam.UpdateRole](), filled[iam.TagRole](), filled[iam.DeleteRole](), filled[iam.RequireRole](),
+		filled[iam.AttachRolePolicy](), filled[iam.DetachRolePolicy](), filled[iam.PutRolePolicy](), filled[iam.DeleteRolePolicy](),
+		filled[iam.AddSessionKey](), filled[iam.RevokeSessions](),
 	}}
 }
 
@@ -43,7 +46,12 @@ func identityLog(m *testMachine) {
 		iam.AttachPolicy{Account: shopAccount, User: "app", Policy: "read"},
 		iam.PutUserPolicy{Account: shopAccount, User: "app", Policy: "own", Document: "{ }"},
 		iam.AddToken{ID: "scrape", Hash: [32]byte{1}, Scope: iam.ScopeMetrics, Expires: 5},
+		iam.CreateRole{Account: shopAccount, Role: "job", Path: "/prod/", Description: "runs", MaxSessionSeconds: 7_200, Trust: "{}", Tags: tags},
+		iam.AttachRolePolicy{Account: shopAccount, Role: "job", Policy: "read"},
+		iam.PutRolePolicy{Account: shopAccount, Role: "job", Policy: "own", Document: "{ }"},
 	))
+	id := m.Identities().Role(shopAccount, "job").ID
+	m.must(updateOf(iam.AddSessionKey{Account: shopAccount, Role: "job", RoleID: id, Secret: iam.Secret{MasterKey: "first", Data: "sealed"}}))
 }
 
 func cloneOf(t *testing.T, m *testMachine) *Machine {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
 )
@@ -16,8 +17,8 @@ var ErrOutdated = errors.New("the command's preconditions no longer hold")
 // value asserts that access control is off.
 type Premises struct {
 	Enforced  bool
-	KeyID     string // access key that signed the request; empty for root and anonymous callers
-	Revision  uint64 // revision of the user that owns KeyID
+	KeyID     string // access key that signed the request, or the session key of its role; empty for root and anonymous callers
+	Revision  uint64 // revision of the user or role that owns KeyID
 	Resources []ResourcePremise
 }
 
@@ -65,10 +66,8 @@ func (m *Machine) holds(p *Premises, resource func(ResourceKey) *Resource) bool 
 	if p.Enforced != (m.published.Load().Access == PoliciesEnforce) {
 		return false
 	}
-	if p.KeyID != "" {
-		if user, _ := m.Identities().Key(p.KeyID); user == nil || user.Revision != p.Revision {
-			return false
-		}
+	if p.KeyID != "" && !ownerHasRevision(m.Identities(), p.KeyID, p.Revision) {
+		return false
 	}
 	for _, seen := range p.Resources {
 		if resource(seen.Key).Premise(seen.WithTags) != seen {
@@ -76,6 +75,14 @@ func (m *Machine) holds(p *Premises, resource func(ResourceKey) *Resource) bool 
 		}
 	}
 	return true
+}
+
+func ownerHasRevision(identities *iam.State, keyID string, revision uint64) bool {
+	if user, _ := identities.Key(keyID); user != nil {
+		return user.Revision == revision
+	}
+	role := identities.Signer(keyID)
+	return role != nil && role.Revision == revision
 }
 
 // applyGuarded applies a command if its preconditions hold, and fails it with ErrOutdated otherwise.
