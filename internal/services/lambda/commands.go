@@ -66,23 +66,26 @@ type (
 	}
 )
 
-// Error is the error that a mapping command returns.
+// Error is the error that a command returns.
 type Error struct {
 	Code string
-	UUID string // UUID of the existing mapping, if Code is Conflict
+	UUID string // UUID of the existing mapping, if Code is Conflict; name of the existing function, if it is FunctionExists
 }
 
 // The values of Error.Code. They are persisted, so they must never change.
 const (
-	NotFound        = "NotFound"
-	Conflict        = "Conflict" // the queue already has a mapping to the function
-	InUse           = "InUse"    // another change is in progress
-	TooManyMappings = "TooManyMappings"
-	TooManyTags     = "TooManyTags"
-	Internal        = "Internal"
+	NotFound         = "NotFound"
+	Conflict         = "Conflict" // the queue already has a mapping to the function
+	InUse            = "InUse"    // another change is in progress
+	TooManyMappings  = "TooManyMappings"
+	TooManyTags      = "TooManyTags"
+	FunctionExists   = "FunctionExists"
+	TooManyFunctions = "TooManyFunctions"
+	Stale            = "Stale" // the function was changed or deleted after it was read
+	Internal         = "Internal"
 )
 
-func (e *Error) Error() string { return "event source mapping: " + e.Code }
+func (e *Error) Error() string { return "lambda: " + e.Code }
 
 // ErrorCode implements awsapi.ServiceError.
 func (e *Error) ErrorCode() string { return e.Code }

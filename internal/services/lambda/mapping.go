@@ -1,4 +1,4 @@
-// Package lambda is the deterministic, replicated state of Lambda event source mappings.
+// Package lambda is the deterministic, replicated state of Lambda functions and event source mappings.
 //
 // Every change gives a mapping a new revision and a transitional status, such as Disabling. The leader's poller adopts
 // the revision and proposes CompleteTransition, which makes the status final. Package lambdaapi validates a

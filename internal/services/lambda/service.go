@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/fields"
 )
 
 // Name is the name of the service.
-const Name = "lambda"
+const Name = function.Service
 
 const resourceType fsm.ResourceType = 2
 
@@ -29,13 +30,16 @@ var Service = &fsm.Service{
 		fsm.KindOf(157, "ListEventSourceMappings", listFields),
 		fsm.KindOf(158, "CreateEventSourceMappingAs", createAsFields).Since(WriterVersion),
 		fsm.KindOf(159, "UpdateEventSourceMappingAs", updateAsFields).Since(WriterVersion),
+		fsm.KindOf(220, "PutFunction", putFunctionFields).Since(function.Version),
+		fsm.KindOf(221, "DeleteFunction", deleteFunctionFields).Since(function.Version),
 	},
 	Results: []fsm.Kind{
 		fsm.KindOf(150, "EventSourceMapping", mappingFields),
 		fsm.KindOf(151, "EventSourceMappingPage", pageFields),
+		fsm.KindOf(220, "Function", function.Fields),
 	},
 	Errors:        []fsm.Kind{fsm.ErrorKindOf(152, "EventSourceMappingError", errorFields)},
-	ResourceTypes: []fsm.ResourceType{resourceType},
+	ResourceTypes: []fsm.ResourceType{resourceType, function.ResourceType},
 	PanicError:    &Error{Code: Internal},
 	Describe:      describe,
 	New:           func() fsm.State { return new(State) },
@@ -53,6 +57,10 @@ func describe(command any) (info fsm.CommandInfo) {
 		if c.Config.Enabled && len(c.Config.Filters) > 0 {
 			info.Defines = c.Account
 		}
+	case PutFunction:
+		if info.Grows = c.Grows; c.Grows {
+			info.Defines = c.Account
+		}
 	case TagMapping:
 		info.Grows = len(c.Set) > 0
 	case GetMapping, ListMappings:
@@ -62,9 +70,15 @@ func describe(command any) (info fsm.CommandInfo) {
 }
 
 // Snapshot implements fsm.State.
-func (s *State) Snapshot() fsm.Snapshot { return snapshot(slices.Clone(s.mappings)) }
+func (s *State) Snapshot() fsm.Snapshot {
+	return snapshot{slices.Clone(s.mappings), s.functions, s.functionRevision}
+}
 
-type snapshot []Mapping
+type snapshot struct {
+	mappings         []Mapping
+	functions        function.List
+	functionRevision uint64
+}
 
 func (s snapshot) Encode(version uint32, write func([]byte)) {
 	fields.Encode(version, write, func(f *fields.Walk) { snapshotFields(f, s) })
@@ -74,7 +88,11 @@ func (snapshot) Bodies() iter.Seq2[uint64, uint64] { return fsm.NoBodies }
 
 func restore(section []byte, version uint32) (fsm.State, error) {
 	f := fields.Walk{Data: section, Reading: true, Version: version}
-	s := &State{mappings: snapshotFields(&f, nil)}
+	stored := snapshotFields(&f, snapshot{})
+	s := &State{mappings: stored.mappings, functions: stored.functions, functionRevision: stored.functionRevision}
+	for _, created := range s.functions {
+		s.chargeFunction(created, 1)
+	}
 	s.updateDeadline()
 	for i := range s.mappings {
 		s.recount(s.mappings[i].Key)
@@ -82,8 +100,12 @@ func restore(section []byte, version uint32) (fsm.State, error) {
 	return s, f.End()
 }
 
-func snapshotFields(f *fields.Walk, mappings []Mapping) []Mapping {
-	return fields.Ascending(f, mappings, func(a, b Mapping) int { return a.compare(b.Key) }, mappingFields)
+func snapshotFields(f *fields.Walk, s snapshot) snapshot {
+	s.mappings = fields.Ascending(f, s.mappings, func(a, b Mapping) int { return a.compare(b.Key) }, mappingFields)
+	if f.Since(function.Version) {
+		s.functions, s.functionRevision = function.ListFields(f, s.functions), f.U64(s.functionRevision)
+	}
+	return s
 }
 
 func keyFields(f *fields.Walk, k Key) Key { return Key{f.Text(k.Account), f.Text(k.UUID)} }
@@ -126,7 +148,7 @@ func mappingFields(f *fields.Walk, m Mapping) Mapping {
 }
 
 func writerFields(f *fields.Walk, w policy.Identity) policy.Identity {
-	return policy.Identity{Account: f.Text(w.Account), ARN: f.Text(w.ARN), ID: f.Text(w.ID), Name: f.Text(w.Name), Tags: fsm.TagsFields(f, w.Tags)}
+	return policy.Identity{Account: f.Text(w.Account), ARN: f.Text(w.ARN), ID: f.Text(w.ID), Name: f.Text(w.Name), Tags: fsm.TagsFields(f, w.Tags), Session: f.Text(w.Session)}
 }
 
 func createAsFields(f *fields.Walk, c CreateMappingAs) CreateMappingAs {

@@ -7,11 +7,15 @@ import (
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/pure/clustertime"
 )
 
-// State holds all event source mappings. It implements fsm.State.
+// State holds all functions and event source mappings. It implements fsm.State.
 type State struct {
+	functions        function.List // replaced, never modified
+	functionRevision uint64        // the last Function.Revision
+
 	mappings []Mapping // sorted by key
 	// deadline is when the first transition times out, or 0. It is cached because the leader reads it after every
 	// batch.
@@ -76,6 +80,10 @@ func (s *State) Apply(e fsm.Entry, command any, _ [][]byte) (any, error) {
 			s.complete(e, m)
 		}
 		return nil, nil
+	case PutFunction:
+		return s.putFunction(e, c.Function)
+	case DeleteFunction:
+		return nil, s.deleteFunction(e, c.Key)
 	case ResumeMappings:
 		s.resume()
 		return nil, nil
@@ -141,11 +149,19 @@ func (s *State) updateDeadline() {
 // Recover has nothing to quarantine after a panic, because a command modifies a mapping only in its last step.
 func (*State) Recover(fsm.Entry, any, [][]byte) fsm.ResourceID { return fsm.ResourceID{} }
 
-// SkipIdentifiers does nothing, because UUIDs are random.
-func (*State) SkipIdentifiers(uint64) {}
+// SkipIdentifiers implements fsm.State. The UUIDs of mappings are random.
+func (s *State) SkipIdentifiers(gap uint64) { s.functionRevision += gap }
 
 // Resource implements fsm.State.
 func (s *State) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
+	if id.Type == function.ResourceType {
+		key := function.Key{Account: id.Account, Name: id.Name}
+		r := fsm.Resource{ARN: key.ARN(scope)}
+		if f := s.functions.Find(key); f != nil {
+			r.Exists, r.Policy, r.Tags = true, f.Policy, f.Tags
+		}
+		return r
+	}
 	key := Key{id.Account, id.Name}
 	r := fsm.Resource{ARN: key.ARN(scope)}
 	if m := s.find(key); m != nil {

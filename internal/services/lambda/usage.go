@@ -3,10 +3,14 @@ package lambda
 import (
 	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/internal/raftfsm/fsm"
+	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/sns"
 )
 
-var kindMappings = &usage.Kind{Name: "event source mappings", Class: usage.Definitions}
+var (
+	kindMappings  = &usage.Kind{Name: "event source mappings", Class: usage.Definitions}
+	kindFunctions = &usage.Kind{Name: "functions", Class: usage.Definitions}
+)
 
 // mappingOverhead is the estimated memory of a mapping in bytes, excluding its filters and tags.
 const mappingOverhead = 1000
@@ -35,4 +39,9 @@ func (s *State) recount(key Key) {
 	}
 	s.charged[key] = amount
 	s.ledger.Add(key.Account, kindMappings, amount)
+}
+
+// chargeFunction adds a function to the ledger if sign is 1, and removes it if sign is -1.
+func (s *State) chargeFunction(f *function.Function, sign int) {
+	s.ledger.Add(f.Account, kindFunctions, usage.Amount{Count: 1, Memory: f.Memory()}.Times(sign))
 }
