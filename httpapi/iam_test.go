@@ -153,7 +153,7 @@ func TestIAMPagesWhileUsersAreDeleted(t *testing.T) {
 func TestIAMBadRequests(t *testing.T) {
 	w := newWorld(t)
 	for call, want := range map[string]string{
-		"CreateRole":              "InvalidAction",
+		"CreateGroup":             "InvalidAction",
 		"CreateUser":              "'userName' failed to satisfy constraint: Member must not be null",
 		"CreateUser&UserName=a+b": "ValidationError",
 		"CreateUser&UserName=a&PermissionsBoundary=x": "not supported",
@@ -177,16 +177,17 @@ func TestIAMBadRequests(t *testing.T) {
 func TestIAMEveryActionNeedsPermissionAndStaysInItsAccount(t *testing.T) {
 	w := newWorld(t)
 	w.root.iam("CreatePolicy&PolicyName=p"+oddParameter, 200)
+	w.root.iam("CreateRole&RoleName=r"+trustParameter, 200)
 	w.change(iam.AttachPolicy{Account: accountB, User: "b", Policy: "AdministratorAccess"})
-	parameters := "&UserName=full&PolicyName=p&VersionId=v1&SetAsDefault=true&Status=Inactive&AccessKeyId=" + w.full.key.ID +
+	parameters := "&UserName=full&RoleName=r&Description=d&AssumeRolePolicyDocument=x&PolicyName=p&VersionId=v1&SetAsDefault=true&Status=Inactive&AccessKeyId=" + w.full.key.ID +
 		"&PolicyArn=" + iamOfA + "policy/p" + oddParameter
 	before := w.node.Identities().Revision()
 	for _, a := range iamapi.Actions {
 		w.nobody.iam(a.Name+parameters, 403, "MissingAuthenticationToken")
 		w.full.iam(a.Name+parameters, 403, "<Code>AccessDenied<", "user/full is not authorized to perform: iam:"+a.Name+" on resource: ")
 		switch a.Name {
-		case "CreateUser", "CreatePolicy": // skipped: these act on the caller's own account
-		case "ListUsers", "ListPolicies", "ListAccountAliases", "ListVirtualMFADevices":
+		case "CreateUser", "CreatePolicy", "CreateRole": // skipped: these act on the caller's own account
+		case "ListUsers", "ListRoles", "ListPolicies", "ListAccountAliases", "ListVirtualMFADevices":
 			if got := w.b.iam(a.Name, 200); strings.Contains(got.body, iamOfA) {
 				t.Errorf("%s of another account: got %s", a.Name, got.body)
 			}

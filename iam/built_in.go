@@ -45,6 +45,12 @@ var (
 // BuiltInPolicies returns the built-in policies, sorted by name. The caller must not modify them.
 func BuiltInPolicies() []*Policy { return builtIn }
 
+// BuiltInFor returns the built-in policies that an account can use at a state version, sorted by name.
+func (s *State) BuiltInFor(account string, version uint32) []*Policy {
+	d := draft{State: s, at: Moment{Version: version}}
+	return slices.DeleteFunc(slices.Clone(builtIn), func(p *Policy) bool { return d.Policy(account, p.Name) != p })
+}
+
 // Reserves reports whether an account cannot create a managed policy with the given name. Earlier releases allowed the
 // names of the newer built-in policies, so an account's policy may hide one of those, unless that one is attached.
 func (s *State) Reserves(account, name string) bool {

@@ -51,8 +51,17 @@ func (c PutRolePolicy) apply(d *draft) *Error {
 		return err
 	}
 	r.Inline = table[*Policy](r.Inline).put(&Policy{Name: c.Policy, Document: c.Document})
-	if totalSize(r.Inline) > maxRoleInlineSize {
-		return refuse(LimitExceeded, ReasonRoleInlineTooLarge, maxRoleInlineSize, r.Name)
+	return checkRoleInlineTotal(r.Name, totalSize(r.Inline))
+}
+
+// CheckRoleInlineSize is like CheckInlineSize, for a role.
+func CheckRoleInlineSize(role, document string) *Error {
+	return cmp.Or(checkLength("policyDocument", document, 1, maxDocument), checkRoleInlineTotal(role, documentSize(document)))
+}
+
+func checkRoleInlineTotal(role string, size int) *Error {
+	if size > maxRoleInlineSize {
+		return refuse(LimitExceeded, ReasonRoleInlineTooLarge, maxRoleInlineSize, role)
 	}
 	return nil
 }

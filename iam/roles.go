@@ -78,13 +78,18 @@ func (d *draft) copyRole(old *Role) *Role {
 }
 
 func (r *Role) check() *Error {
-	switch {
-	case r.MaxSessionSeconds < minMaxSession || r.MaxSessionSeconds > maxMaxSession:
+	if r.MaxSessionSeconds < minMaxSession || r.MaxSessionSeconds > maxMaxSession {
 		return refuse(ValidationError, ReasonBadMaxSession, r.MaxSessionSeconds, minMaxSession, maxMaxSession)
-	case documentSize(r.Trust) > maxTrustSize:
+	}
+	return cmp.Or(CheckTrustSize(r.Trust), checkLength("description", r.Description, 0, maxDescription))
+}
+
+// CheckTrustSize rejects a trust policy that is too large. Proposers call it before parsing the document.
+func CheckTrustSize(document string) *Error {
+	if documentSize(document) > maxTrustSize {
 		return overQuota("ACLSizePerRole", maxTrustSize)
 	}
-	return cmp.Or(checkLength("description", r.Description, 0, maxDescription), checkLength("assumeRolePolicyDocument", r.Trust, 1, maxDocument))
+	return checkLength("assumeRolePolicyDocument", document, 1, maxDocument)
 }
 
 // CreateRole adds a role without permissions. The proposer must have validated the trust policy by parsing it.

@@ -24,11 +24,13 @@ var actionsOf = map[string][]string{
 	"holdfast": {"Admin", "Read"},
 }
 
-// lambdaActions are the Lambda actions that Holdfast serves. AWS has many more, so an unknown Lambda action is reported
+// lambdaActions are the main Lambda actions that Holdfast authorizes. AWS has many more, so an unknown Lambda action is reported
 // only if it looks like a typo of one of these.
 var lambdaActions = []string{
 	"CreateEventSourceMapping", "DeleteEventSourceMapping", "GetEventSourceMapping", "ListEventSourceMappings",
 	"UpdateEventSourceMapping", "GetFunction", "GetFunctionConfiguration", "ListTags", "TagResource", "UntagResource",
+	"CreateFunction", "DeleteFunction", "ListFunctions", "UpdateFunctionCode", "UpdateFunctionConfiguration", "InvokeFunction",
+	"PublishVersion", "ListVersionsByFunction", "AddPermission", "RemovePermission", "GetPolicy",
 }
 
 func isMistypedLambdaAction(action string) bool {

@@ -74,8 +74,8 @@ func (at Placement) uncoveredResource(d *Document, s *Statement) []string {
 	return []string{"the resource " + quote(s.Resources[0]) + " does not match " + at.Resource}
 }
 
-// misspelledPrincipals warns about ARNs that name the account's root or one of its users with the wrong case, path or
-// partition. It ignores unknown users, which may be created later, and other accounts, whose users must not be
+// misspelledPrincipals warns about ARNs that name the account's root or one of its users or roles with the wrong case,
+// path or partition. It ignores unknown names, which may be created later, and other accounts, whose users must not be
 // revealed.
 func (at Placement) misspelledPrincipals(_ *Document, s *Statement) (found []string) {
 	for _, p := range s.Principals {
@@ -88,6 +88,10 @@ func (at Placement) misspelledPrincipals(_ *Document, s *Statement) (found []str
 		} else if at.Identities != nil && strings.Contains(p.Name, ":user/") {
 			if u := at.Identities.User(at.Account, p.Name[strings.LastIndexByte(p.Name, '/')+1:]); u != nil {
 				actual = u.ARNIn(at.Scope.Partition)
+			}
+		} else if at.Identities != nil && strings.Contains(p.Name, ":role/") {
+			if r := at.Identities.Role(at.Account, p.Name[strings.LastIndexByte(p.Name, '/')+1:]); r != nil {
+				actual = r.ARNIn(at.Scope.Partition)
 			}
 		}
 		if !slices.Contains(s.Principals, Principal{AWS, actual}) {

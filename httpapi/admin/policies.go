@@ -32,7 +32,7 @@ func (s *server) newPolicy(state *iam.State, account string, p *iam.Policy) Poli
 
 func (s *server) getPolicies(r *http.Request, state *iam.State) (any, error) {
 	account := r.PathValue("account")
-	all := slices.Concat(state.Policies(account), iam.BuiltInPolicies())
+	all := slices.Concat(state.Policies(account), state.BuiltInFor(account, s.Node.Settings().Version))
 	return each(all, func(p *iam.Policy) Policy { return s.newPolicy(state, account, p) }), nil
 }
 
@@ -55,7 +55,10 @@ func (s *server) putPolicy(r *http.Request, state *iam.State) (any, error) {
 		return nil, tooLarge
 	}
 	account, name := r.PathValue("account"), r.PathValue("policy")
-	old := state.Policy(account, name)
+	var old *iam.Policy
+	if state.Reserves(account, name) {
+		old = state.Policy(account, name)
+	}
 	document, err := policy.ParseNewIdentity(text, old)
 	if err != nil {
 		return nil, refusef(http.StatusBadRequest, "%v", err)

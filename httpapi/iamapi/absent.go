@@ -38,3 +38,20 @@ func deleteLoginProfile(c *call) error {
 	}
 	return &Error{iam.NoSuchEntity, "Login Profile for User " + u.Name + " cannot be found."}
 }
+
+// listInstanceProfilesForRole responds with an empty list. Terraform calls it before it deletes a role.
+func listInstanceProfilesForRole(c *call) error {
+	if _, err := c.role(); err != nil {
+		return err
+	}
+	c.writeEmpty("InstanceProfiles")
+	return nil
+}
+
+// rejectBoundary fails if the request has a permissions boundary. Ignoring it would grant more than the caller intended.
+func (c *call) rejectBoundary() error {
+	if _, bounded := c.In.Text("PermissionsBoundary"); bounded {
+		return &Error{iam.InvalidInput, "Permissions boundaries are not supported."}
+	}
+	return nil
+}

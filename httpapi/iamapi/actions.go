@@ -6,10 +6,14 @@ const (
 	Namespace = "https://iam.amazonaws.com/doc/2010-05-08/"
 )
 
+// rolesVersion is the state version that introduced roles.
+const rolesVersion = 6
+
 // Action is one action of the API.
 type Action struct {
 	Name   string
-	Output bool // whether the response has a result element
+	Output bool   // whether the response has a result element
+	Since  uint32 // the state version that the action needs, if it is newer than IAM itself
 	run    func(*call) error
 }
 
@@ -18,7 +22,7 @@ func (a Action) Run(r Request) error { return a.run(&call{Request: r, action: a.
 
 // Actions lists all supported actions.
 var Actions = []Action{
-	{Name: "AttachUserPolicy", run: attachUserPolicy},
+	{Name: "AttachUserPolicy", run: users.attachPolicy},
 	{Name: "CreateAccessKey", run: createAccessKey, Output: true},
 	{Name: "CreatePolicy", run: createPolicy, Output: true},
 	{Name: "CreatePolicyVersion", run: createPolicyVersion, Output: true},
@@ -28,16 +32,17 @@ var Actions = []Action{
 	{Name: "DeletePolicy", run: deletePolicy},
 	{Name: "DeletePolicyVersion", run: deletePolicyVersion},
 	{Name: "DeleteUser", run: deleteUser},
-	{Name: "DeleteUserPolicy", run: deleteUserPolicy},
-	{Name: "DetachUserPolicy", run: detachUserPolicy},
+	{Name: "DeleteUserPolicy", run: users.deletePolicy},
+	{Name: "DetachUserPolicy", run: users.detachPolicy},
 	{Name: "GetAccessKeyLastUsed", run: getAccessKeyLastUsed, Output: true},
 	{Name: "GetPolicy", run: getPolicy, Output: true},
 	{Name: "GetPolicyVersion", run: getPolicyVersion, Output: true},
 	{Name: "GetUser", run: getUser, Output: true},
-	{Name: "GetUserPolicy", run: getUserPolicy, Output: true},
+	{Name: "GetUserPolicy", run: users.getPolicy, Output: true},
 	{Name: "ListAccessKeys", run: listAccessKeys, Output: true},
 	{Name: "ListAccountAliases", run: accountHasNo("AccountAliases"), Output: true},
-	{Name: "ListAttachedUserPolicies", run: listAttachedUserPolicies, Output: true},
+	{Name: "ListAttachedUserPolicies", run: users.listAttachedPolicies, Output: true},
+	{Name: "ListEntitiesForPolicy", run: listEntitiesForPolicy, Output: true},
 	{Name: "ListGroupsForUser", run: userHasNo("Groups"), Output: true},
 	{Name: "ListMFADevices", run: userHasNo("MFADevices"), Output: true},
 	{Name: "ListPolicies", run: listPolicies, Output: true},
@@ -46,15 +51,34 @@ var Actions = []Action{
 	{Name: "ListSSHPublicKeys", run: userHasNo("SSHPublicKeys"), Output: true},
 	{Name: "ListServiceSpecificCredentials", run: userHasNo("ServiceSpecificCredentials"), Output: true},
 	{Name: "ListSigningCertificates", run: userHasNo("Certificates"), Output: true},
-	{Name: "ListUserPolicies", run: listUserPolicies, Output: true},
-	{Name: "ListUserTags", run: listUserTags, Output: true},
+	{Name: "ListUserPolicies", run: users.listPolicies, Output: true},
+	{Name: "ListUserTags", run: users.listTags, Output: true},
 	{Name: "ListUsers", run: listUsers, Output: true},
 	{Name: "ListVirtualMFADevices", run: accountHasNo("VirtualMFADevices"), Output: true},
-	{Name: "PutUserPolicy", run: putUserPolicy},
+	{Name: "PutUserPolicy", run: users.putPolicy},
 	{Name: "TagPolicy", run: tagPolicy},
-	{Name: "TagUser", run: tagUser},
+	{Name: "TagUser", run: users.tag},
 	{Name: "UntagPolicy", run: untagPolicy},
-	{Name: "UntagUser", run: untagUser},
+	{Name: "UntagUser", run: users.untag},
 	{Name: "UpdateAccessKey", run: updateAccessKey},
 	{Name: "UpdateUser", run: updateUser},
+
+	{Name: "AttachRolePolicy", run: roles.attachPolicy, Since: rolesVersion},
+	{Name: "CreateRole", run: createRole, Output: true, Since: rolesVersion},
+	{Name: "DeleteRole", run: deleteRole, Since: rolesVersion},
+	{Name: "DeleteRolePolicy", run: roles.deletePolicy, Since: rolesVersion},
+	{Name: "DetachRolePolicy", run: roles.detachPolicy, Since: rolesVersion},
+	{Name: "GetRole", run: getRole, Output: true, Since: rolesVersion},
+	{Name: "GetRolePolicy", run: roles.getPolicy, Output: true, Since: rolesVersion},
+	{Name: "ListAttachedRolePolicies", run: roles.listAttachedPolicies, Output: true, Since: rolesVersion},
+	{Name: "ListInstanceProfilesForRole", run: listInstanceProfilesForRole, Output: true, Since: rolesVersion},
+	{Name: "ListRolePolicies", run: roles.listPolicies, Output: true, Since: rolesVersion},
+	{Name: "ListRoleTags", run: roles.listTags, Output: true, Since: rolesVersion},
+	{Name: "ListRoles", run: listRoles, Output: true, Since: rolesVersion},
+	{Name: "PutRolePolicy", run: roles.putPolicy, Since: rolesVersion},
+	{Name: "TagRole", run: roles.tag, Since: rolesVersion},
+	{Name: "UntagRole", run: roles.untag, Since: rolesVersion},
+	{Name: "UpdateAssumeRolePolicy", run: updateAssumeRolePolicy, Since: rolesVersion},
+	{Name: "UpdateRole", run: updateRole, Output: true, Since: rolesVersion},
+	{Name: "UpdateRoleDescription", run: updateRoleDescription, Output: true, Since: rolesVersion},
 }

@@ -28,6 +28,9 @@ func (c *call) policy() (*iam.Policy, error) {
 func (c *call) policyAt(arn string) (*iam.Policy, error) {
 	p := c.Identities.Policy(c.Account, arn[strings.LastIndexByte(arn, '/')+1:])
 	if p == nil || p.ARNIn(c.Partition) != arn {
+		if p != nil && slices.ContainsFunc(iam.BuiltInPolicies(), func(b *iam.Policy) bool { return b.ARNIn(c.Partition) == arn }) {
+			return nil, &Error{iam.NoSuchEntity, "Policy " + arn + " is hidden by the account's own policy " + p.ARNIn(c.Partition) + ". Use that policy, or delete it."}
+		}
 		return nil, iam.Missing(iam.ReasonNoSuchPolicy, arn)
 	}
 	c.premises = append(c.premises, iam.RequirePolicy{Account: c.Account, Policy: p.Name, ARN: p.ARN(), Tags: p.Tags})
@@ -78,12 +81,12 @@ func listPolicies(c *call) error {
 	if err := c.authorize(c.action, (&iam.Policy{Account: c.Account, Path: prefix}).ARNIn(c.Partition), nil); err != nil {
 		return err
 	}
-	policies := c.Identities.Policies(c.Account)
+	policies, builtIn := c.Identities.Policies(c.Account), c.Identities.BuiltInFor(c.Account, c.StateVersion)
 	switch scope {
 	case "AWS":
-		policies = iam.BuiltInPolicies()
+		policies = builtIn
 	case "All":
-		policies = slices.Concat(policies, iam.BuiltInPolicies())
+		policies = slices.Concat(policies, builtIn)
 	}
 	policies = filter(policies, func(p *iam.Policy) bool {
 		return strings.HasPrefix(p.Path, prefix) && (!onlyAttached || c.Identities.Attachments(c.Account, p) > 0)

@@ -11,15 +11,16 @@ import (
 
 // Request holds the input, the output and the dependencies of an action.
 type Request struct {
-	In         wire.Input
-	Out        wire.Output
-	Region     string
-	Partition  arns.Partition
-	Account    string // the caller's account, which owns every resource that the request can name
-	Caller     string // user name of the caller; empty for the account's root
-	Identities *iam.State
-	Keyring    *keyring.Ring
-	Gateway    Gateway
+	In           wire.Input
+	Out          wire.Output
+	Region       string
+	Partition    arns.Partition
+	Account      string // the caller's account, which owns every resource that the request can name
+	Caller       string // user name of the caller; empty for the account's root
+	Identities   *iam.State
+	StateVersion uint32
+	Keyring      *keyring.Ring
+	Gateway      Gateway
 }
 
 // Gateway authorizes requests and commits changes on behalf of the caller.

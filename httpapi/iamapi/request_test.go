@@ -45,7 +45,7 @@ func TestChangeBetweenPermissionAndUpdate(t *testing.T) {
 		var form awsquery.Form
 		form.Reset()
 		form.Add([]byte("UserName=ann&PolicyArn=" + seen.Policy(account, "p").ARN()))
-		err := attachUserPolicy(&call{Request: Request{In: form.Root(), Account: account, Identities: seen, Gateway: g}})
+		err := users.attachPolicy(&call{Request: Request{In: form.Root(), Account: account, Identities: seen, Gateway: g}})
 		if e, ok := errors.AsType[*iam.Error](err); (err != nil) != c.refused || ok && e.Code != iam.ConcurrentModification {
 			t.Errorf("after %T: got %v, want refused: %v", c.meanwhile, err, c.refused)
 		}

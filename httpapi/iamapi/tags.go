@@ -21,25 +21,25 @@ func (c *call) readTagKeys() []string {
 	return c.conditions.TagKeys
 }
 
-func tagUser(c *call) error { return retagUser(c, c.readTags(), nil) }
+func (k *holderKind) tag(c *call) error { return k.retag(c, c.readTags(), nil) }
 
-func untagUser(c *call) error { return retagUser(c, nil, c.readTagKeys()) }
+func (k *holderKind) untag(c *call) error { return k.retag(c, nil, c.readTagKeys()) }
 
-func retagUser(c *call, set []iam.Tag, remove []string) error {
-	u, err := c.user()
+func (k *holderKind) retag(c *call, set []iam.Tag, remove []string) error {
+	h, err := k.find(c)
 	if err != nil {
 		return err
 	}
-	return c.apply(iam.TagUser{Account: c.Account, User: u.Name, Set: set, Remove: remove})
+	return c.apply(k.setTags(c.Account, h.name, set, remove))
 }
 
-func listUserTags(c *call) error {
+func (k *holderKind) listTags(c *call) error {
 	page := c.readPage()
-	u, err := c.user()
+	h, err := k.find(c)
 	if err != nil {
 		return err
 	}
-	writeList(c, "Tags", cut(c, page, u.Tags, tagKey), c.writeTag)
+	writeList(c, "Tags", cut(c, page, h.tags, tagKey), c.writeTag)
 	return nil
 }
 

@@ -40,8 +40,8 @@ func createUser(c *call) error {
 	if err := c.authorizeCreation(u.ARNIn(c.Partition), "TagUser"); err != nil {
 		return err
 	}
-	if _, bounded := c.In.Text("PermissionsBoundary"); bounded { // ignoring a boundary would grant more than the caller intended
-		return &Error{iam.InvalidInput, "Permissions boundaries are not supported."}
+	if err := c.rejectBoundary(); err != nil {
+		return err
 	}
 	made, err := c.update(iam.CreateUser{Account: c.Account, User: u.Name, Path: u.Path, Tags: u.Tags})
 	if err != nil {
@@ -105,8 +105,8 @@ func listUsers(c *call) error {
 	if err := c.authorize(c.action, c.userARN(prefix, ""), nil); err != nil {
 		return err
 	}
-	users := filter(c.Identities.Users(c.Account), func(u *iam.User) bool { return strings.HasPrefix(u.Path, prefix) })
-	writeList(c, "Users", cut(c, page, users, func(u *iam.User) string { return u.Name }), c.writeUserSummary)
+	found := filter(c.Identities.Users(c.Account), func(u *iam.User) bool { return strings.HasPrefix(u.Path, prefix) })
+	writeList(c, "Users", cut(c, page, found, func(u *iam.User) string { return u.Name }), c.writeUserSummary)
 	return nil
 }
 

@@ -43,7 +43,11 @@ func (p *plan) account(a Account) error {
 		p.add(iam.SetStorageQuotas{ID: a.ID, Quotas: a.Quotas.storage(old.Storage)}, "set storage quotas of account %s", a.ID)
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.Policies)) {
-		stored, document := p.state.Policy(a.ID, name), compact(a.Policies[name])
+		var stored *iam.Policy
+		if p.state.Reserves(a.ID, name) {
+			stored = p.state.Policy(a.ID, name)
+		}
+		document := compact(a.Policies[name])
 		if _, err := policy.ParseNewIdentity(document, stored); err != nil {
 			return &RefusedError{fmt.Sprintf("policy %s/%s: %v", a.ID, name, err)}
 		}

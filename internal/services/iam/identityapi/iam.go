@@ -2,6 +2,7 @@ package identityapi
 
 import (
 	"errors"
+	"fmt"
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/httpapi/iamapi"
@@ -27,6 +28,8 @@ func IAM() *awsapi.Service {
 
 func auditParameters(p awsapi.Parameters) {
 	p.Texts("UserName", "NewUserName", "Path", "NewPath", "Status", "PolicyName", "PolicyArn", "PolicyDocument", "VersionId")
+	p.Texts("RoleName", "AssumeRolePolicyDocument")
+	p.Numbers("MaxSessionDuration")
 	p.KeyID("AccessKeyId")
 }
 
@@ -47,9 +50,14 @@ func runIAM(r *request, a iamapi.Action) error {
 	if broker.Settings().Access != r.Settings.Access {
 		return raftfsm.ErrOutdated
 	}
+	version := broker.Settings().Version
+	if version < a.Since {
+		return awsapi.Unavailable.With(fmt.Sprintf("The IAM action %s requires state version %d, and the cluster is at version %d. "+
+			"Upgrade every member of the cluster.", a.Name, a.Since, version))
+	}
 	call := iamapi.Request{
 		In: r.In, Out: r.Out, Region: r.Settings.Region, Partition: r.Settings.Partition, Account: r.Caller.Account,
-		Identities: identities, Keyring: broker.Keyring(), Gateway: iamGateway{r},
+		Identities: identities, StateVersion: version, Keyring: broker.Keyring(), Gateway: iamGateway{r},
 	}
 	if r.Caller.User != nil {
 		call.Caller = r.Caller.User.Name

@@ -27,7 +27,7 @@ func newService(name, version, namespace string, actions []awsapi.Action) *awsap
 func queryAction(r *request) (*awsapi.Action, error) {
 	if name, _ := r.In.Text("Action"); name != "" && r.Service.Actions[name] == nil {
 		return nil, awsapi.UnknownOperation.With("Holdfast does not support the " + strings.ToUpper(r.Service.Name) + " action " + name +
-			". It has users, access keys and policies, but no roles or temporary credentials.")
+			". It has users, access keys, roles, policies and OIDC providers, but no groups, instance profiles, permissions boundaries, MFA or SAML.")
 	}
 	return awsapi.QueryAction(r)
 }
