@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
-// placeholderRole is the RoleArn of new targets. Holdfast has no roles, but a schedule must name one, and a rule's
+// placeholderRole is the RoleArn of new targets. A schedule must name a role, and a rule's
 // target that has one needs no Allow in its queue's policy.
 const placeholderRole = "role/holdfast-console"
 

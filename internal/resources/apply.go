@@ -40,12 +40,15 @@ type applier struct {
 
 	// These maps are complete before the first step starts.
 	outcomes map[*resource]*outcome
+	roles    map[string]*outcome
 	queues   map[string]*outcome
 	topics   map[string]*outcome
 	buses    map[string]*outcome
 	groups   map[string]*outcome
 
 	subscribed map[string]func() (map[endpoint]string, error) // lists a topic's existing subscriptions; keyed by topic name
+
+	managedPolicies func() (iamList, error) // lists the policies that roles can attach
 }
 
 // Apply creates and updates the resources of a file. A resource that the cluster rejects is listed in the
@@ -57,6 +60,7 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 	redriven := slices.DeleteFunc(slices.Clone(file.queues), func(q *queue) bool { return !q.hasRedrivePolicy() })
 	var err error
 	for _, run := range []stage{
+		newStage(a, "roles", file.roles, a.applyRole),
 		newStage(a, "queues", file.queues, a.applyQueue),
 		newStage(a, "redrive policies", redriven, a.applyRedrivePolicy),
 		newStage(a, "topics", file.topics, a.applyTopic),
@@ -77,6 +81,7 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 	}
 	report := Report{Changes: []Change{}, Rejected: []Problem{}, Warnings: append([]Problem{}, file.warnings...)}
 	report.Remaining = &File{
+		roles:         remaining(a, &report, file.roles),
 		queues:        remaining(a, &report, file.queues),
 		topics:        remaining(a, &report, file.topics),
 		subscriptions: remaining(a, &report, file.subscriptions),
@@ -100,10 +105,14 @@ func newApplier(ctx context.Context, clients *awsclient.Clients, file *File, opt
 	a := &applier{
 		Clients: &caching, Options: options, outcomes: map[*resource]*outcome{}, queues: map[string]*outcome{},
 		topics: map[string]*outcome{}, buses: map[string]*outcome{}, groups: map[string]*outcome{},
-		subscribed: map[string]func() (map[endpoint]string, error){},
+		roles: map[string]*outcome{}, subscribed: map[string]func() (map[endpoint]string, error){},
 	}
+	a.managedPolicies = untilSuccess(func() (iamList, error) { return a.listIAM(ctx, "ListPolicies", nil) })
 	for _, r := range file.all() {
 		a.outcomes[r] = &outcome{}
+	}
+	for _, r := range file.roles {
+		a.roles[r.name] = a.outcomes[&r.resource]
 	}
 	for _, q := range file.queues {
 		a.queues[q.name] = a.outcomes[&q.resource]

@@ -64,7 +64,7 @@ func TestMistakesInBusesNameTheirLine(t *testing.T) {
 		{"bus: typo", "line 10: " + what + `bus "typo" is not declared`},
 		{"{queue: q, deadLetter: {queue: typo}}", "line 10: " + what + `queue "typo" is not declared`},
 		{"{queue: q, deadLetter: {queue: dead}, DeadLetterConfig: {Arn: x}}", "line 10: " + what + "deadLetter and DeadLetterConfig"},
-		{"{queue: q, EcsParameters: {}}", "line 10: " + what + `unknown key "EcsParameters"; valid keys are queue, topic, function, bus, deadLetter, Arn,`},
+		{"{queue: q, EcsParameters: {}}", "line 10: " + what + `unknown key "EcsParameters"; valid keys are queue, topic, function, bus, deadLetter, role, Arn,`},
 		{"{queue: q, SqsParameters: g}", "line 10: " + what + "SqsParameters: expected a mapping such as {MessageGroupId: ...}"},
 		{"{queue: q, targetSettings: {}}", "line 10: " + what + "unknown key"},
 		{"queue: f.fifo", "line 10: " + what + "A FIFO queue as a target requires"},

@@ -9,6 +9,7 @@ import (
 
 // File is a validated resources file.
 type File struct {
+	roles         []*role
 	queues        []*queue
 	topics        []*topic
 	subscriptions []*subscription
@@ -26,8 +27,8 @@ type File struct {
 func (f *File) Len() int { return len(f.all()) }
 
 func (f *File) all() []*resource {
-	return slices.Concat(commons(f.queues), commons(f.topics), commons(f.subscriptions), commons(f.mappings), commons(f.alarms),
-		commons(f.buses), commons(f.rules), commons(f.groups), commons(f.schedules))
+	return slices.Concat(commons(f.roles), commons(f.queues), commons(f.topics), commons(f.subscriptions), commons(f.mappings),
+		commons(f.alarms), commons(f.buses), commons(f.rules), commons(f.groups), commons(f.schedules))
 }
 
 func commons[R declared](all []R) []*resource {

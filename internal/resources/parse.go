@@ -30,6 +30,7 @@ var anyScope = arns.Scope{Region: anyRegion}
 // parser collects all problems of a file instead of stopping at the first.
 type parser struct {
 	file          File
+	roles         map[string]*role // keyed by lowercase name
 	queues        map[string]*queue
 	topics, buses map[string]bool
 	problems      []Problem
@@ -46,10 +47,17 @@ func Parse(data []byte) (*File, []Problem) {
 }
 
 func parseDocument(document *yamlfile.Document) (*File, []Problem) {
-	p := &parser{queues: map[string]*queue{}, topics: map[string]bool{}, buses: map[string]bool{}, mappings: map[*yaml.Node][]entry{}}
+	p := &parser{
+		roles: map[string]*role{}, queues: map[string]*queue{}, topics: map[string]bool{}, buses: map[string]bool{},
+		mappings: map[*yaml.Node][]entry{},
+	}
 	var alarms, buses, groups []entry // these refer to queues and topics, so they are read later
 	for _, section := range p.entries(document.Root, "the file", "queues: {orders: {}}") {
 		switch {
+		case section.key == "roles":
+			for _, e := range p.entries(section.value, "roles", "scheduler: {trust: [scheduler]}") {
+				p.parseRole(e)
+			}
 		case section.key == "queues":
 			for _, e := range p.entries(section.value, "queues", "orders: {}") {
 				p.parseQueue(e)
@@ -65,7 +73,7 @@ func parseDocument(document *yamlfile.Document) (*File, []Problem) {
 		case section.key == "scheduleGroups":
 			groups = p.entries(section.value, "scheduleGroups", "default: {schedules: {}}")
 		case !strings.HasPrefix(section.key, "x-"): // x- keys can hold YAML anchors, as in Docker Compose
-			p.unknownKey(section, "the file", []string{"queues", "topics", "alarms", "buses", "scheduleGroups"})
+			p.unknownKey(section, "the file", []string{"queues", "topics", "alarms", "buses", "scheduleGroups", "roles"})
 		}
 	}
 	p.linkQueues()
@@ -80,7 +88,7 @@ func parseDocument(document *yamlfile.Document) (*File, []Problem) {
 		slices.SortStableFunc(p.problems, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
 		return nil, withCauses(slices.Compact(p.problems), document.Warnings)
 	}
-	p.file.warnings = document.Warnings
+	p.file.warnings = append(p.file.warnings, document.Warnings...)
 	return &p.file, nil
 }
 

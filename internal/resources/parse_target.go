@@ -6,7 +6,7 @@ import (
 	"holdfast.internal/internal/services/eventbridge/events"
 )
 
-var destinationKeys = []string{"queue", "topic", "function", "bus", "deadLetter"}
+var destinationKeys = []string{"queue", "topic", "function", "bus", "deadLetter", "role"}
 
 // parseTargetMembers reads the target of a rule or a schedule into settings, and returns its destination and all its members.
 func (p *parser) parseTargetMembers(target entry, what string, settings any) (d destination, members []entry) {
@@ -22,6 +22,11 @@ func (p *parser) parseTargetMembers(target entry, what string, settings any) (d 
 			if name, ok := p.text(e, what); ok {
 				d.kind, d.name = e.key, name
 				p.requireDeclared(d.kind, d.name, e.line, what)
+			}
+		case e.key == "role":
+			d.role = p.declaredRole(e, what)
+			if slices.ContainsFunc(members, func(e entry) bool { return e.key == "RoleArn" }) {
+				p.failf(e.line, "%s: role and RoleArn set the same member; remove one of them", what)
 			}
 		case e.key == "deadLetter":
 			if letters := p.parseDeadLetter(e, what, "{queue: events-dlq}", "queue"); letters != nil {

@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/policy"
 )
 
-// Report is the result of Apply, in the order of the file: queues, topics, subscriptions, event source mappings,
-// alarms, buses, rules, schedule groups, then schedules.
+// Report is the result of Apply, in the order of the file: roles, queues, topics, subscriptions, event source
+// mappings, alarms, buses, rules, schedule groups, then schedules.
 type Report struct {
 	Changes   []Change  `json:"changes"`
 	Unchanged int       `json:"unchanged"`
@@ -54,7 +54,7 @@ func (c Change) String() string {
 }
 
 // longValues names the document attributes, other than policies, whose values Difference.String omits.
-var longValues = []string{"FilterCriteria", "Metrics", "EventPattern", "Input", "InputTransformer"}
+var longValues = []string{"FilterCriteria", "Metrics", "EventPattern", "Input", "InputTransformer", "AssumeRolePolicyDocument"}
 
 // String describes the difference. It omits the values of documents, which can be kilobytes long.
 func (d Difference) String() string {
@@ -62,7 +62,7 @@ func (d Difference) String() string {
 	if strings.HasPrefix(member, targetsPrefix) {
 		member = member[strings.LastIndex(member, ".")+1:]
 	}
-	if strings.HasSuffix(member, "Policy") || slices.Contains(longValues, member) {
+	if strings.HasSuffix(member, "Policy") || strings.HasPrefix(member, inlinePrefix) || slices.Contains(longValues, member) {
 		return d.Name
 	}
 	return fmt.Sprintf("%s %q -> %q", d.Name, d.From, d.To)

@@ -49,7 +49,7 @@ func (p *parser) parseRequestTags(members map[string]entry, what string, limit i
 }
 
 // existsCodes are the error codes of a create request after another client has created the resource.
-var existsCodes = []string{"ResourceAlreadyExistsException", "ConflictException"}
+var existsCodes = []string{"ResourceAlreadyExistsException", "ConflictException", "EntityAlreadyExists"}
 
 func isNotFound(err error) bool { return errorCode(err) == "ResourceNotFoundException" }
 

@@ -8,14 +8,15 @@ import (
 	"holdfast.internal/internal/services/eventbridge/events"
 )
 
-// defaultRole is a placeholder. Holdfast has no roles, but a schedule must name one, and a rule's target
-// that has one needs no Allow in its queue's policy.
+// defaultRole is a placeholder for targets that name no role. A schedule must have one, and a rule's target that has
+// one needs no Allow in its queue's policy.
 const defaultRole = "role/holdfast-resources"
 
 // destination is where a rule or a schedule delivers, unless the file gives ARNs.
 type destination struct {
 	kind, name string // kind is a key of arnOf, such as "queue"; name is the resource's name
 	deadLetter string // the name of a declared queue
+	role       *role  // a declared role, or nil
 	needsRole  bool   // RoleArn defaults to defaultRole
 }
 
@@ -53,6 +54,8 @@ func (s targetSettings) resolve(d destination, scope arns.Scope, account string)
 		s.DeadLetterConfig.Arn = scope.Queue(arns.Key{Account: account, Name: d.deadLetter})
 	}
 	switch {
+	case d.role != nil:
+		s.RoleArn = new(scope.Partition.IAM(account, d.role.arnResource()))
 	case s.RoleArn == nil && d.needsRole:
 		s.RoleArn = new(scope.Partition.IAM(account, defaultRole))
 	case s.RoleArn != nil && *s.RoleArn == "":
@@ -73,5 +76,14 @@ func (s *targetSettings) relocate() {
 // requireDestination rejects a target that refers to a rejected resource.
 func (a *applier) requireDestination(d destination) error {
 	declared := map[string]map[string]*outcome{"queue": a.queues, "topic": a.topics, "bus": a.buses}
-	return cmp.Or(requireApplied(declared[d.kind][d.name], d.kind, d.name), requireApplied(a.queues[d.deadLetter], "queue", d.deadLetter))
+	return cmp.Or(requireApplied(declared[d.kind][d.name], d.kind, d.name), requireApplied(a.queues[d.deadLetter], "queue", d.deadLetter),
+		a.requireRole(d.role))
+}
+
+// requireRole returns a rejection if a declared role, which may be nil, was rejected.
+func (a *applier) requireRole(r *role) error {
+	if r == nil {
+		return nil
+	}
+	return requireApplied(a.roles[r.name], "role", r.name)
 }

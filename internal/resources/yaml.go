@@ -90,7 +90,8 @@ func (p *parser) document(e entry, what string) (text string, ok bool) {
 		return p.text(e, what)
 	}
 	// In an access policy, a number such as an account ID means the same as a string, and only a string is valid everywhere.
-	w := jsonWriter{parser: p, what: what + ": " + e.key, numbersAsStrings: e.key == "Policy", template: e.key == "InputTemplate"}
+	w := jsonWriter{parser: p, what: what + ": " + e.key, template: e.key == "InputTemplate"}
+	w.numbersAsStrings = e.key == "Policy" || e.key == "AssumeRolePolicyDocument"
 	if e.key == "EventPattern" {
 		w.pattern = e.value
 	}

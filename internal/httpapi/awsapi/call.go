@@ -38,7 +38,7 @@ type call struct {
 // format.
 var callHeaders = []string{"Content-Type", "User-Agent", "X-Amz-Target", "Amz-Sdk-Invocation-Id", "Amz-Sdk-Request", awsclient.IfPolicyHeader}
 
-var errCallService = MalformedRequest.With("IAM and STS actions are available only on the API port.")
+var errCallService = MalformedRequest.With("IAM and STS actions are available only on the API port, except those that manage roles.")
 
 // Call serves a request in-process; see httpapi.Server.Call.
 func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
@@ -96,7 +96,7 @@ func (b leasedBody) Close() error {
 // adoptPrincipal replaces authentication for an in-process call. It looks up the user on each attempt, because the
 // user's key may have been revoked in between.
 func (r *Request) adoptPrincipal() error {
-	if r.Service.NetworkOnly {
+	if r.Service.NetworkOnly && !r.Action.InProcess {
 		return errCallService
 	}
 	r.Caller = Caller{Account: r.call.Account, Signed: true}

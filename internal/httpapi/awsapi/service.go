@@ -81,6 +81,8 @@ type Action struct {
 	Data   bool // the audit log records the action as a data event
 	// ReadOnly actions may run twice, and their results are not audited. Implied for Get*, List* and Check*.
 	ReadOnly bool
+	// InProcess makes the action available through Server.Call although its service is NetworkOnly.
+	InProcess bool
 
 	permission string // the action's name in policies
 }

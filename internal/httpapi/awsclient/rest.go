@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/aws/aws-sdk-go-v2/aws/retry"
 	"github.com/aws/smithy-go"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
@@ -53,7 +54,12 @@ func (c *Clients) call(ctx context.Context, query string, header http.Header, in
 			return fmt.Errorf("encode request: %w", err)
 		}
 	}
-	retryer := newRetryer()
+	return c.post(ctx, query, header, body, out)
+}
+
+func (c *Clients) post(ctx context.Context, query string, header http.Header, body []byte, out any) (err error) {
+	// IAM rejects a request whose role changed while it was being authorized.
+	retryer := retry.AddWithErrorCodes(newRetryer(), "ConcurrentModification")
 	for attempt := 1; ; attempt++ {
 		err = c.http.post(ctx, query, header, body, out)
 		if err == nil || attempt >= retryer.MaxAttempts() || !retryer.IsErrorRetryable(err) {
@@ -80,10 +86,15 @@ func (c httpClient) post(ctx context.Context, query string, header http.Header, 
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return responseError(request, response)
 	}
-	if out != nil {
-		if err := json.NewDecoder(response.Body).Decode(out); err != nil {
-			return fmt.Errorf("decode response: %w", err)
-		}
+	switch {
+	case out == nil:
+	case header.Get("Content-Type") == formType:
+		err = decodeResult(response, out)
+	default:
+		err = json.NewDecoder(response.Body).Decode(out)
+	}
+	if err != nil {
+		return fmt.Errorf("decode response: %w", err)
 	}
 	return nil
 }
@@ -93,9 +104,14 @@ func responseError(request *http.Request, response *http.Response) error {
 		Type    string `json:"__type"`
 		Message string
 	}
-	_ = json.NewDecoder(response.Body).Decode(&document) // a missing code is handled below
+	isQuery := request.Header.Get("Content-Type") == formType
+	if !isQuery {
+		_ = json.NewDecoder(response.Body).Decode(&document) // a missing code is handled below
+	}
 	var code string
 	switch {
+	case isQuery:
+		code, document.Message = queryError(response)
 	case request.URL.Query().Has(RESTParameter):
 		code = response.Header.Get(errorTypeHeader)
 	case request.Header.Get("Content-Type") == json11:
@@ -103,7 +119,8 @@ func responseError(request *http.Request, response *http.Response) error {
 	default:
 		code, _, _ = strings.Cut(response.Header.Get(queryErrorHeader), ";")
 	}
-	if code == "" || code == "UnknownOperationException" { // the node has ignored RESTParameter, or does not know the API
+	// The node has ignored RESTParameter, or does not know the API or the action.
+	if code == "" || code == "UnknownOperationException" || isQuery && code == "InvalidAction" {
 		return &PortError{response.StatusCode, OlderNode}
 	}
 	return &smithyhttp.ResponseError{

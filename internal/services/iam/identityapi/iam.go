@@ -3,6 +3,7 @@ package identityapi
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/httpapi/iamapi"
@@ -18,7 +19,8 @@ func IAM() *awsapi.Service {
 	var actions []awsapi.Action
 	for _, a := range iamapi.Actions {
 		run := func(r *request) error { return runIAM(r, a) }
-		actions = append(actions, awsapi.Action{Name: a.Name, Run: run, Rule: awsapi.OnNothing, Output: a.Output})
+		inProcess := strings.Contains(a.Name, "Role") || a.Name == "ListPolicies" // what the resources file needs; none returns a secret
+		actions = append(actions, awsapi.Action{Name: a.Name, Run: run, Rule: awsapi.OnNothing, Output: a.Output, InProcess: inProcess})
 	}
 	s := newService("iam", iamapi.Version, iamapi.Namespace, actions)
 	s.Code, s.Message = shapeOf, errorMessage
