@@ -15,9 +15,12 @@ func TestMistypedStatementsAreWarnedOf(t *testing.T) {
 		prefix  = "arn:aws-cn:sqs:cn-north-1:" + account + ":"
 		queue   = prefix + "q"
 		users   = "arn:aws-cn:iam::" + account + ":user/"
+		roles   = "arn:aws-cn:iam::" + account + ":role/"
 	)
 	identities, _, invalid := iam.New().Apply(iam.Moment{DefaultAccount: account, Version: 5},
-		iam.Update{Changes: []iam.Change{iam.CreateUser{Account: account, User: "app"}}})
+		iam.Update{Changes: []iam.Change{
+			iam.CreateUser{Account: account, User: "app"}, iam.CreateRole{Account: account, Role: "worker", Path: "/team/", Trust: "{}"},
+		}})
 	if invalid != nil {
 		t.Fatal(invalid)
 	}
@@ -60,6 +63,11 @@ func TestMistypedStatementsAreWarnedOf(t *testing.T) {
 		{queue, principal(users + "app"), ""},
 		{queue, principal(users + "later"), ""},
 		{queue, principal(account), ""},
+		{queue, principal(roles + "worker"), "does not match " + roles + "team/worker"},
+		{queue, principal(roles + "team/worker"), ""},
+		{queue, principal("arn:aws-cn:sts::" + account + ":assumed-role/worker/pod"), ""},
+		{"", actions(`"sts:AssumeRole","iam:PassRole","lambda:InvokeFunction","lambda:InvokeFunctionUrl","logs:PutLogEvents"`), ""},
+		{"", actions(`"lambda:InvokeFuntion"`), "no action"},
 
 		{queue, when("StringEquals", "aws:SourceIp", "127.0.0.0/8"), "use IpAddress"},
 		{queue, when("StringEquals", "aws:PrincipalArn", users+"*"), "use StringLike"},
