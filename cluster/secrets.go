@@ -46,11 +46,11 @@ func (n *Node) Reseal(ctx context.Context) (masterKey string, moved int, err err
 
 func (n *Node) tryReseal(ctx context.Context) (int, error) {
 	newest := n.Keyring().Newest()
-	if lacking := n.membersWithout(ctx, newest); len(lacking) > 0 {
+	if lacking := n.MembersWithoutMasterKey(ctx, newest); len(lacking) > 0 {
 		return 0, fmt.Errorf("%w: master key %s is missing on %s: add it to --master-key-file there and restart",
 			ErrCannotReseal, newest, strings.Join(lacking, ", "))
 	}
-	if changed := n.membersWithChangedKeyFile(); len(changed) > 0 { // uses the ping responses that membersWithout has just refreshed
+	if changed := n.membersWithChangedKeyFile(); len(changed) > 0 { // uses the ping responses that were just refreshed
 		return 0, fmt.Errorf("%w: --master-key-file has changed since startup on %s: keep the old keys in the file, and restart there first",
 			ErrCannotReseal, strings.Join(changed, ", "))
 	}
@@ -72,9 +72,9 @@ func (n *Node) tryReseal(ctx context.Context) (int, error) {
 	return len(change.Secrets), nil
 }
 
-// membersWithout pings the other members, and returns those whose latest response lacks the given master key.
+// MembersWithoutMasterKey pings the other members, and returns those whose latest response lacks the given master key.
 // Encrypting with that key would take them out of service.
-func (n *Node) membersWithout(ctx context.Context, fingerprint string) (names []string) {
+func (n *Node) MembersWithoutMasterKey(ctx context.Context, fingerprint string) (names []string) {
 	if n.pings == nil || fingerprint == "" {
 		return nil
 	}

@@ -43,12 +43,13 @@ type IdentityType string
 
 // The identity types. All except Operator also exist in CloudTrail.
 const (
-	IAMUser    IdentityType = "IAMUser"
-	Root       IdentityType = "Root"
-	AWSAccount IdentityType = "AWSAccount" // an account named by a signature that was not verified
-	AWSService IdentityType = "AWSService" // the node itself
-	Operator   IdentityType = "Operator"   // an admin port caller authorized by a token or by its source address
-	Unknown    IdentityType = "Unknown"
+	IAMUser     IdentityType = "IAMUser"
+	AssumedRole IdentityType = "AssumedRole" // a session of a role
+	Root        IdentityType = "Root"
+	AWSAccount  IdentityType = "AWSAccount" // an account named by a signature that was not verified
+	AWSService  IdentityType = "AWSService" // the node itself
+	Operator    IdentityType = "Operator"   // an admin port caller authorized by a token or by its source address
+	Unknown     IdentityType = "Unknown"
 )
 
 // Resource is a resource that a request operated on.

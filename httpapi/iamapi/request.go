@@ -16,7 +16,8 @@ type Request struct {
 	Region     string
 	Partition  arns.Partition
 	Account    string // the caller's account, which owns every resource that the request can name
-	Caller     string // user name of the caller; empty for the account's root
+	Caller     string // user name of the caller; empty for the account's root and for a session
+	BySession  bool   // the caller is a session of a role
 	Identities *iam.State
 	Keyring    *keyring.Ring
 	Gateway    Gateway

@@ -53,7 +53,7 @@ func createUser(c *call) error {
 }
 
 func getUser(c *call) error {
-	if c.optional("UserName", c.Caller) == "" {
+	if c.optional("UserName", c.Caller) == "" && !c.BySession {
 		return getRoot(c)
 	}
 	u, err := c.userOrCaller()

@@ -61,8 +61,10 @@ func (r *Request) auditIdentity() audit.Identity {
 		c = r.holderOf(string(r.credential.KeyID()))
 	}
 	switch {
-	case c.User != nil:
-		return audit.Identity{Type: audit.IAMUser, PrincipalID: c.User.ID, ARN: c.ARN(r.Settings.Partition), Account: c.Account, KeyID: c.keyID, UserName: c.User.Name}
+	case c.user != nil:
+		return audit.Identity{Type: audit.IAMUser, PrincipalID: c.user.ID, ARN: c.ARN(r.Settings.Partition), Account: c.Account, KeyID: c.keyID, UserName: c.user.Name}
+	case c.session != nil:
+		return c.session.AuditIdentity()
 	case c.keyID != "":
 		return audit.Identity{Type: audit.Root, PrincipalID: c.Account, ARN: c.ARN(r.Settings.Partition), Account: c.Account, KeyID: c.keyID}
 	case c.Signed:
@@ -75,13 +77,14 @@ func (r *Request) signatureRefused() bool {
 	return r.trail.code == r.Service.errorOf(InvalidSignature).Code || r.trail.code == r.Service.errorOf(UnknownKey).Code
 }
 
-// holderOf returns the owner of an access key, or the zero Caller if the key is unknown.
+// holderOf returns the owner of an access key or session, or the zero Caller if the key is unknown.
 func (r *Request) holderOf(keyID string) Caller {
 	if keyID != "" && keyID == r.Config.RootKey.ID {
 		return Caller{Account: r.Settings.Account, keyID: keyID}
 	}
 	if user, _ := r.server.broker.Identities().Key(keyID); user != nil {
-		return Caller{Account: user.Account, keyID: keyID, User: user}
+		return Caller{Account: user.Account, keyID: keyID, user: user}
 	}
-	return Caller{}
+	holder, _ := r.findSession([]byte(keyID), r.sessionToken())
+	return holder
 }

@@ -55,14 +55,17 @@ func (r *Request) verify() error {
 	}
 	identities := s.broker.Identities()
 	user, key := identities.Key(string(signature.KeyID))
-	if key == nil || !key.Active {
+	if key == nil {
+		return r.verifySession()
+	}
+	if !key.Active {
 		return errUnknownKey
 	}
 	secret, err := s.keys.open(s.broker.Keyring(), identities, key)
 	if err != nil {
 		return errSealedSecret // the node's readiness status reports the cause
 	}
-	if err := r.verifyAs(Caller{Account: user.Account, Signed: true, keyID: key.ID, User: user, identities: identities}, secret); err != nil {
+	if err := r.verifyAs(Caller{Account: user.Account, Signed: true, keyID: key.ID, user: user, identities: identities}, secret); err != nil {
 		return err
 	}
 	s.broker.NoteKeyUse(key, r.Service.Name)

@@ -27,13 +27,16 @@ func (r *Request) beginDecision() {
 	r.decision = decision{}
 	p := &r.guard.Premises
 	*p = raftfsm.Premises{Enforced: r.Enforced(), Resources: p.Resources[:0]}
-	if user := r.Caller.User; user != nil {
-		p.KeyID, p.Revision = r.Caller.keyID, user.Revision
+	switch c := &r.Caller; {
+	case c.user != nil:
+		p.KeyID, p.Revision = c.keyID, c.user.Revision
+	case c.session != nil:
+		p.KeyID, p.Revision = c.session.Role.SessionKey.ID, c.session.Role.Revision
 	}
 }
 
-// Authorize returns an error unless the caller may perform the action on a resource in the caller's own account that
-// has no resource policy. facts, which may be nil, adds condition keys to the request's.
+// Authorize returns an error unless the caller may perform the action on a resource that adds nothing to the
+// request's preconditions, such as one without a resource policy. facts, which may be nil, adds condition keys.
 func (r *Request) Authorize(action string, resource *policy.Resource, facts func(policy.Facts) policy.Facts) error {
 	q := r.query(action, resource)
 	if facts != nil {
@@ -74,18 +77,8 @@ func (r *Request) AuthorizeResource(action string, key raftfsm.ResourceKey, enti
 	return r.conclude(v, action, q.Resource.ARN)
 }
 
-// anonymous is the policy identity of an unsigned request.
-var anonymous = new(policy.Identity)
-
 func (r *Request) query(action string, resource *policy.Resource) policy.Query {
-	q := policy.Query{Caller: anonymous, Action: action, Resource: resource, Facts: requestFacts{r}}
-	switch c := &r.Caller; {
-	case c.User != nil:
-		q.Caller = r.server.callers.UserIn(r.Settings.Partition, c.identities, c.User)
-	case c.Signed:
-		q.Caller = r.server.callers.RootIn(r.Settings.Partition, c.Account)
-	}
-	return q
+	return policy.Query{Caller: r.Identity(), Action: action, Resource: resource, Facts: requestFacts{r}}
 }
 
 // conclude records a verdict. For a denial, it returns the error that the service returns on AWS.

@@ -17,8 +17,9 @@ import (
 // Principal is a caller that another part of the process has already authenticated.
 type Principal struct {
 	Account string
-	// KeyID and UserID identify an IAM user of the account. Without them, the caller is the account's root.
-	KeyID, UserID string
+	// KeyID and UserID identify an IAM user of the account, or with SessionToken a session of one of its roles. Without
+	// any of them, the caller is the account's root.
+	KeyID, UserID, SessionToken string
 	// Identity names the caller in the audit log.
 	Identity audit.Identity
 	// SourceIP and Secure are the condition keys aws:SourceIp and aws:SecureTransport.
@@ -93,11 +94,15 @@ func (b leasedBody) Close() error {
 	return nil
 }
 
-// adoptPrincipal replaces authentication for an in-process call. It looks up the user on each attempt, because the
-// user's key may have been revoked in between.
-func (r *Request) adoptPrincipal() error {
+// adoptPrincipal replaces authentication for an in-process call. It looks up the caller on each attempt, because the
+// key or session may have been revoked in between.
+func (r *Request) adoptPrincipal() (err error) {
 	if r.Service.NetworkOnly {
 		return errCallService
+	}
+	if r.call.SessionToken != "" && r.Enforced() {
+		r.Caller, err = r.findSession([]byte(r.call.KeyID), []byte(r.call.SessionToken))
+		return err
 	}
 	r.Caller = Caller{Account: r.call.Account, Signed: true}
 	if r.call.UserID == "" || !r.Enforced() {
@@ -108,12 +113,17 @@ func (r *Request) adoptPrincipal() error {
 	if key == nil || !key.Active || user.ID != r.call.UserID {
 		return errUnknownKey
 	}
-	r.Caller = Caller{Account: user.Account, Signed: true, keyID: key.ID, User: user, identities: identities}
+	r.Caller = Caller{Account: user.Account, Signed: true, keyID: key.ID, user: user, identities: identities}
 	return nil
 }
 
 // InProcess reports whether the request came through Server.Call.
 func (r *Request) InProcess() bool { return r.call != nil }
+
+// ByOperator reports whether the request came through Server.Call from a caller that may act as any account's root.
+func (r *Request) ByOperator() bool {
+	return r.call != nil && r.call.SessionToken == "" && r.Caller.IsRoot()
+}
 
 // Secure reports whether the client used TLS.
 func (r *Request) Secure() bool {

@@ -30,6 +30,9 @@ func (r requestFacts) Values(key string) []string {
 	if value := r.value(key); value != "" {
 		return []string{value}
 	}
+	if session := r.Caller.session; session != nil {
+		return session.Facts.Values(key)
+	}
 	return nil
 }
 

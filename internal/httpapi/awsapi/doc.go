@@ -6,7 +6,7 @@
 //
 //  1. Routing (route.go) finds the service, the [Format] and the [Action]: by Service.Claim, else by X-Amz-Target, else
 //     by the parameters of the Query protocol.
-//  2. Authentication (authenticate.go). A wrong signature is reported before an unknown action.
+//  2. Authentication (authenticate.go, session.go). A wrong signature is reported before an unknown action.
 //  3. The cross-origin check (cross_origin.go) and the rate limits (quotas.go, unsigned_rate.go).
 //  4. Authorization by the action's [Rule], if access is enforced.
 //  5. The action reads Request.In, sends commands with [Do] and writes Request.Out, independently of the format. Do

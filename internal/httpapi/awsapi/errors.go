@@ -46,6 +46,7 @@ const (
 	IncompleteSignature
 	InvalidSignature
 	UnknownKey
+	ExpiredToken
 	OldSignature
 	MalformedRequest
 	UnknownOperation
@@ -81,6 +82,7 @@ var conditions = [...]struct {
 	IncompleteSignature: {"IncompleteSignature", "IncompleteSignatureException", 400, "", ""},
 	InvalidSignature:    {"SignatureDoesNotMatch", "InvalidSignatureException", 403, "", ""},
 	UnknownKey:          {"InvalidClientTokenId", "UnrecognizedClientException", 403, "", "The security token included in the request is invalid."},
+	ExpiredToken:        {"ExpiredToken", "ExpiredTokenException", 403, "", "The security token included in the request is expired"},
 	OldSignature:        {"InvalidSecurity", "InvalidSecurity", 403, "", "Requests must be signed with SigV4."},
 	MalformedRequest:    {"MalformedQueryString", "SerializationException", 400, "", ""},
 	UnknownOperation:    {"InvalidAction", "UnknownOperationException", 400, "", ""},

@@ -145,10 +145,13 @@ func (r *Request) poll(c sqs.ReceiveMessage, wait time.Duration) (cluster.Delive
 			return connected() && r.AuthorizeResource(r.Action.permission, raftfsm.QueueResource(c.Queue), false) == nil
 		}
 	}
+	if allowed := p.Alive; r.Caller.session != nil && wait > 0 {
+		p.Alive = func() bool { return allowed() && !r.sessionHasEnded() }
+	}
 	began := r.Config.Now()
 	r.decision.sent = true
 	delivery, err := r.server.broker.Poll(r.server.context, p)
-	if err == nil && len(delivery.Messages) == 0 && r.decision.denied {
+	if err == nil && len(delivery.Messages) == 0 && (r.decision.denied || r.sessionHasEnded()) {
 		err = raftfsm.ErrOutdated
 	}
 	if err != nil {

@@ -31,7 +31,7 @@ func (r *Request) Importing() bool { return IsImport(&r.HTTP.Request.Header) }
 // ImportsAnyPolicy reports whether the request may import a policy that current validation rejects. If access is
 // enforced, this requires the root key, because such a policy can grant more than a new one.
 func (r *Request) ImportsAnyPolicy() bool {
-	return r.Importing() && (!r.Enforced() || r.Caller.Signed && r.Caller.User == nil)
+	return r.Importing() && (!r.Enforced() || r.Caller.IsRoot())
 }
 
 // browserAccept is the prefix of the Accept header in a browser navigation (Fetch standard). Matching text/html alone

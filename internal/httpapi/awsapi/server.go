@@ -19,6 +19,7 @@ import (
 	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/internal/cluster/metricstore"
 	"holdfast.internal/internal/httpapi/budget"
+	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
@@ -61,6 +62,7 @@ type Server struct {
 	regions  otherRegions
 	rootKey  *sigv4.Key // nil if no root key is configured
 	keys     openedKeys
+	sessions rolesession.Cache
 	draining atomic.Bool
 	common   atomic.Pointer[commonHeaders]
 

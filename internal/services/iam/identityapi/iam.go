@@ -51,9 +51,7 @@ func runIAM(r *request, a iamapi.Action) error {
 		In: r.In, Out: r.Out, Region: r.Settings.Region, Partition: r.Settings.Partition, Account: r.Caller.Account,
 		Identities: identities, Keyring: broker.Keyring(), Gateway: iamGateway{r},
 	}
-	if r.Caller.User != nil {
-		call.Caller = r.Caller.User.Name
-	}
+	call.Caller, call.BySession = r.Identity().Name, r.Caller.IsSession()
 	return iamError(a.Run(call))
 }
 

@@ -28,6 +28,7 @@ var conditions = map[awsapi.Condition]awsapi.Error{
 	awsapi.IncompleteSignature: {Code: "IncompleteSignatureException", Status: http.StatusBadRequest},
 	awsapi.InvalidSignature:    {Code: "InvalidSignatureException", Status: http.StatusForbidden},
 	awsapi.UnknownKey:          {Code: "UnrecognizedClientException", Status: http.StatusForbidden},
+	awsapi.ExpiredToken:        {Code: "ExpiredTokenException", Status: http.StatusForbidden},
 	awsapi.MalformedRequest:    {Code: "InvalidRequestContentException", Status: http.StatusBadRequest},
 	awsapi.UnknownOperation: {
 		Code: "InvalidRequestContentException", Status: http.StatusBadRequest,

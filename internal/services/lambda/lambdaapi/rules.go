@@ -94,10 +94,11 @@ func mayUpdate(r *awsapi.Request, action string) error {
 
 // writer returns the caller's identity, to be stored as Mapping.Writer.
 func writer(r *awsapi.Request) policy.Identity {
-	w := *policy.RootIn(r.Settings.Partition, r.Caller.Account)
-	if u := r.Caller.User; u != nil {
-		w.ARN, w.ID, w.Name, w.Tags = u.ARNIn(r.Settings.Partition), u.ID, u.Name, policy.Tags(u.Tags)
+	if !r.Caller.Signed {
+		return *policy.RootIn(r.Settings.Partition, r.Caller.Account)
 	}
+	w := *r.Identity()
+	w.Policies = nil
 	return w
 }
 

@@ -3,6 +3,7 @@ package lambdaworker
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"holdfast.internal/iam"
@@ -37,15 +38,18 @@ func Denial(r Replica, m *lambda.Mapping, now sqs.Time) target.Denial {
 	return target.NotDenied
 }
 
-// principal returns the identity for which a mapping is authorized: its writer, with that user's current tags if the
-// user still exists. A mapping with an unknown writer acts as the root of its account.
+// principal returns the identity for which a mapping is authorized: its writer, with the current tags of that user
+// or role if it still exists. A mapping with an unknown writer acts as the root of its account.
 func principal(m *lambda.Mapping, identities *iam.State, partition arns.Partition) *policy.Identity {
-	if m.Writer.Name == "" {
+	if m.Writer.Name == "" && m.Writer.Session == "" {
 		return policy.RootIn(partition, m.Account)
 	}
 	writer := m.Writer
 	if u := identities.User(writer.Account, writer.Name); u != nil && u.ID == writer.ID {
 		writer.Tags = policy.Tags(u.Tags)
+	}
+	if r := identities.RoleByARN(writer.ARN); r != nil && strings.HasPrefix(writer.ID, r.ID+":") {
+		writer.Tags = policy.Tags(r.Tags)
 	}
 	return &writer
 }

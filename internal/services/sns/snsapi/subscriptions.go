@@ -41,7 +41,7 @@ func subscribe(r *request) error {
 	}
 	c := sns.Subscribe{
 		Topic: topic, Subscription: r.Config.NewID(), Protocol: protocol, Endpoint: endpoint,
-		Attributes: asAttributes(pairs), Principal: r.Caller.ARN(r.Settings.Partition), Owner: r.Caller.Account,
+		Attributes: asAttributes(pairs), Principal: subscriberARN(r), Owner: r.Caller.Account,
 		Token: newToken(),
 	}
 	if refusal := check(c); refusal != nil {
@@ -216,13 +216,20 @@ func writeSubscriptions(r *request, listed *sns.ListSubscriptionsResult, scope s
 	}
 }
 
+// subscriberARN returns the SubscriptionPrincipal of a new subscription. For a session, that is its role.
+func subscriberARN(r *request) string {
+	if r.Caller.IsSession() {
+		return r.Identity().ARN
+	}
+	return r.Caller.ARN(r.Settings.Partition)
+}
+
 // ownSubscription returns a subscription's attributes if the caller owns it. The topic's owner may list and remove
 // other accounts' subscriptions, but not read or set their attributes (SNS API reference, SetSubscriptionAttributes).
 // An operator on the admin port is exempt, since the operator can act as any account.
 func ownSubscription(r *request, topic sns.TopicKey, id sns.SubscriptionID) (sns.GetSubscriptionAttributesResult, error) {
 	found, err := awsapi.Do[sns.GetSubscriptionAttributesResult](r, sns.GetSubscriptionAttributes{Topic: topic, Subscription: id})
-	operator := r.InProcess() && r.Caller.User == nil
-	if err == nil && found.Owner != r.Caller.Account && !operator {
+	if err == nil && found.Owner != r.Caller.Account && !r.ByOperator() {
 		err = shapeOf(sns.AuthorizationError).With("Not authorized to access this subscription")
 	}
 	return found, err

@@ -196,11 +196,8 @@ func validateMessages(messages []sqsdraft.Message, fifo, imported bool) *sqs.Err
 
 // senderOf returns a message's SenderId. For an account's root, that is the account ID (SQS developer guide, SenderId).
 func senderOf(c awsapi.Caller) string {
-	switch {
-	case !c.Signed:
+	if !c.Signed {
 		return "anonymous"
-	case c.User != nil:
-		return c.User.ID
 	}
-	return c.Account
+	return c.ID()
 }

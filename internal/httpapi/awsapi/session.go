@@ -1,0 +1,58 @@
+package awsapi
+
+import (
+	"errors"
+
+	"holdfast.internal/internal/httpapi/rolesession"
+)
+
+var (
+	headerSessionToken = []byte(rolesession.Header)
+
+	errExpiredToken = ExpiredToken.With("")
+)
+
+// Sessions returns the server's cache of sessions, for the admin port to share.
+func (s *Server) Sessions() *rolesession.Cache { return &s.sessions }
+
+// sessionToken returns the token in the request's header or presigned URL, or nil if there is none.
+func (r *Request) sessionToken() []byte {
+	if token := r.HTTP.Request.Header.PeekCanonical(headerSessionToken); len(token) > 0 {
+		return token
+	}
+	return r.HTTP.QueryArgs().PeekBytes(headerSessionToken)
+}
+
+// findSession returns the holder of a session's credentials. It does not verify the request's signature.
+func (r *Request) findSession(keyID, token []byte) (Caller, error) {
+	s := r.server
+	session, err := s.sessions.Find(s.broker, s.broker.Identities(), r.Settings.Partition, keyID, token)
+	switch {
+	case err == nil:
+		return Caller{Account: session.Account, Signed: true, keyID: session.Credentials.KeyID, session: session}, nil
+	case errors.Is(err, rolesession.ErrInvalid):
+		return Caller{}, errUnknownKey
+	case errors.Is(err, rolesession.ErrExpired):
+		return Caller{}, errExpiredToken
+	}
+	return Caller{}, errSealedSecret
+}
+
+// verifySession sets r.Caller if the request is signed with the credentials of a session.
+func (r *Request) verifySession() error {
+	holder, err := r.findSession(r.verifier.signature.KeyID, r.sessionToken())
+	if err != nil {
+		return err
+	}
+	return r.verifyAs(holder, holder.session.Key)
+}
+
+// sessionHasEnded reports whether the caller is a session that has expired or been revoked since it was authenticated.
+func (r *Request) sessionHasEnded() bool {
+	s := r.server
+	if r.Caller.session == nil {
+		return false
+	}
+	_, err := s.sessions.Refresh(s.broker, s.broker.Identities(), r.Caller.session)
+	return err != nil
+}
