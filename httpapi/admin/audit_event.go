@@ -62,9 +62,11 @@ func (c caller) auditIdentity(p arns.Partition, rootAccount string) audit.Identi
 		return audit.Identity{Type: audit.Operator, PrincipalID: c.token.ID}
 	case c.root:
 		return audit.Identity{Type: audit.Root, PrincipalID: rootAccount, ARN: p.Root(rootAccount), Account: rootAccount, KeyID: c.keyID}
+	case c.session != nil:
+		return c.session.AuditIdentity()
 	case c.user != nil:
 		return audit.Identity{
-			Type: audit.IAMUser, PrincipalID: c.user.ID, ARN: c.user.ARNIn(p), Account: c.user.Account, KeyID: c.keyID, UserName: c.user.Name,
+			Type: audit.IAMUser, PrincipalID: c.user.ID, ARN: c.user.ARN, Account: c.user.Account, KeyID: c.keyID, UserName: c.user.Name,
 		}
 	}
 	return audit.Identity{Type: audit.Unknown, KeyID: c.keyID}

@@ -58,7 +58,7 @@ func (s *server) byToken(ctx context.Context, token string, leaderless bool) (ca
 }
 
 func (s *server) bySignature(r *http.Request, signature *sigv4.Signature) (caller, error) {
-	holder, err := s.keyCredential(r.Context(), string(signature.KeyID))
+	holder, err := s.keyCredential(r.Context(), string(signature.KeyID), sessionToken(r))
 	if err == nil {
 		err = s.verify(r, signature, holder.secret)
 	}
@@ -71,8 +71,9 @@ func (s *server) bySignature(r *http.Request, signature *sigv4.Signature) (calle
 
 var errUnknownKey = refusef(http.StatusUnauthorized, "the access key is unknown or disabled")
 
-// keyCredential looks up an active access key. The caller must still verify that the request knows the key's secret.
-func (s *server) keyCredential(ctx context.Context, id string) (credential, error) {
+// keyCredential looks up an active access key or, if no key has the ID, a role session. The caller must still verify
+// that the request knows the secret.
+func (s *server) keyCredential(ctx context.Context, id, sessionToken string) (credential, error) {
 	if root := s.RootKey; root.ID != "" && id == root.ID {
 		return credential{caller: caller{root: true, keyID: id}, secret: root.Secret}, nil
 	}
@@ -81,18 +82,21 @@ func (s *server) keyCredential(ctx context.Context, id string) (credential, erro
 		return credential{}, err
 	}
 	user, key := state.Key(id)
-	if key == nil || !key.Active {
+	if key == nil {
+		return s.sessionCredential(state, id, sessionToken)
+	}
+	if !key.Active {
 		return credential{}, errUnknownKey
 	}
 	secret, err := s.Node.Keyring().Open(key)
 	if err != nil {
 		return credential{caller: caller{keyID: id}}, err
 	}
-	return credential{caller: caller{user: user, keyID: id, state: state}, secret: secret}, nil
+	return credential{caller: caller{user: s.users.UserIn(s.partition(), state, user), keyID: id, state: state}, secret: secret}, nil
 }
 
 func (s *server) noteKeyUse(c caller) {
-	if c.user != nil {
+	if c.user != nil && c.session == nil {
 		_, key := c.state.Key(c.keyID)
 		s.Node.NoteKeyUse(key, Service)
 	}

@@ -62,6 +62,9 @@ func (s *server) principal(r *http.Request) (httpapi.Principal, error) {
 	switch {
 	case c.user != nil:
 		p.KeyID, p.UserID = c.keyID, c.user.ID
+		if c.session != nil {
+			p.SessionToken = c.session.Credentials.Token
+		}
 		if !enforced { // the API checks no policies in this mode, but the admin port always does
 			requestOf(r).denial = s.permitUser(r, c, pathAccount(r, ""), adminapi.ActionAdmin)
 			return p, requestOf(r).denial

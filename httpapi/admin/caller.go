@@ -4,7 +4,9 @@ import (
 	"net/http"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/policy"
 )
 
 // caller identifies the sender of a request. Exactly one of trusted, root, token and user is set, or none if the sender
@@ -13,10 +15,13 @@ type caller struct {
 	trusted bool // admitted without credentials; see Access
 	root    bool
 	token   *iam.Token
-	user    *iam.User
+	// user is an IAM user or a session of a role. Both are limited to their account and their policies, and share this
+	// field so that no check for one can miss the other.
+	user *policy.Identity
 
-	keyID string     // access key ID of root or user, or the ID claimed in a failed authentication
-	state *iam.State // the IAM state in which user was found
+	session *rolesession.Session // set if user is a session
+	keyID   string               // access key ID of root or user, or the ID claimed in a failed authentication
+	state   *iam.State           // the IAM state in which user was found
 }
 
 // isOperator reports whether the caller may do everything.
@@ -37,8 +42,9 @@ func tokenCaller(state *iam.State, hash [32]byte, now iam.Time) caller {
 
 // Caller is the response to GET /caller.
 type Caller struct {
-	Account   string         `json:"account"` // the user's account, or the cluster's own account for other callers
+	Account   string         `json:"account"` // the account of the user or role, or the cluster's own account for other callers
 	User      string         `json:"user,omitempty"`
+	Session   string         `json:"session,omitempty"` // ARN of the caller's role session
 	Operator  bool           `json:"operator"`
 	Region    string         `json:"region"`
 	Partition arns.Partition `json:"partition"`
@@ -61,7 +67,7 @@ func (s *server) describe(c caller) Caller {
 		QueuePoliciesEnforced: settings.RequiresQueuePolicy(),
 	}
 	if c.user != nil {
-		described.Account, described.User = c.user.Account, c.user.Name
+		described.Account, described.User, described.Session = c.user.Account, c.user.Name, c.user.Session
 	}
 	return described
 }
@@ -72,6 +78,8 @@ func (c caller) name() string {
 		return "root"
 	case c.token != nil:
 		return string(c.token.Scope) + " token"
+	case c.session != nil:
+		return c.session.Role.Name + "/" + c.session.Name
 	case c.user != nil:
 		return c.user.Name
 	}

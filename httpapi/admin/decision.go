@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -8,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/iam"
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
@@ -16,20 +16,20 @@ import (
 
 // decide evaluates policies as the API port does, except that queue and topic policies are ignored for the admin port's
 // own actions. Otherwise a resource policy with "Action": "*" would grant administrator rights.
-func (s *server) decide(state *iam.State, user *iam.User, action string, resource *policy.Resource, facts policy.Context) policy.Verdict {
+func (s *server) decide(user *policy.Identity, action string, resource *policy.Resource, facts policy.Context) policy.Verdict {
 	service, _, _ := strings.Cut(action, ":")
 	return policy.Decide(policy.Query{
-		Caller: policy.UserIn(s.partition(), state, user), Action: action, Resource: resource, Facts: facts,
+		Caller: user, Action: action, Resource: resource, Facts: facts,
 		Entitled: strings.EqualFold(service, Service) && resource.Account == user.Account,
 	})
 }
 
-func (s *server) explain(user *iam.User, action string, resource *policy.Resource, v policy.Verdict) string {
+func (s *server) explain(user *policy.Identity, action string, resource *policy.Resource, v policy.Verdict) string {
 	is := "is not"
 	if v.Allowed() {
 		is = "is"
 	}
-	return fmt.Sprintf("User: %s %s authorized to perform: %s on resource: %s%s", user.ARNIn(s.partition()), is, action, resource.ARN, v.Why(action))
+	return fmt.Sprintf("User: %s %s authorized to perform: %s on resource: %s%s", cmp.Or(user.Session, user.ARN), is, action, resource.ARN, v.Why(action))
 }
 
 func (s *server) partition() arns.Partition { return s.Node.Settings().Partition }
@@ -48,11 +48,14 @@ func (s *server) accountResource(account, _ string) *policy.Resource {
 }
 
 // requestFacts returns the policy condition keys of a request. As on the API port, keys without a value are omitted.
-func (s *server) requestFacts(r *http.Request) policy.Context {
+func (s *server) requestFacts(r *http.Request, c caller) policy.Context {
 	facts := policy.Context{
 		{Key: "aws:SourceIp", Value: s.clientAddress(r)},
 		{Key: "aws:SecureTransport", Value: strconv.FormatBool(s.cameByTLS(r))},
 		{Key: "aws:UserAgent", Value: r.UserAgent()},
+	}
+	if c.session != nil {
+		facts = append(facts, c.session.Facts...)
 	}
 	return s.withClusterFacts(slices.DeleteFunc(facts, func(fact policy.ContextValue) bool { return fact.Value == "" }))
 }

@@ -37,7 +37,7 @@ func (s *server) Lists(r *http.Request, t adminapi.Target) bool {
 	if err != nil {
 		return true // no policy can deny a resource of an undeclared type
 	}
-	v := s.decide(c.state, c.user, adminapi.ActionRead, resource, s.requestFacts(r))
+	v := s.decide(c.user, adminapi.ActionRead, resource, s.requestFacts(r, c))
 	return v.Reason != policy.IdentityDeny && !v.OverLimit
 }
 

@@ -58,9 +58,10 @@ func (s *server) postCheck(r *http.Request, state *iam.State) (any, error) {
 		return nil, refusef(http.StatusBadRequest, "the context has %d values; at most %d are allowed", len(facts), maxCheckValues)
 	}
 	action := strings.TrimSuffix(check.Action, "Batch") // a batch action is authorized as its single-entry action
-	v := s.decide(state, user, action, resource, s.withClusterFacts(facts))
+	identity := policy.UserIn(s.partition(), state, user)
+	v := s.decide(identity, action, resource, s.withClusterFacts(facts))
 	return Decision{
-		Allowed: v.Allowed(), Reason: s.explain(user, action, resource, v), Policy: v.Policy, Statement: v.Statement, Sid: v.Sid,
+		Allowed: v.Allowed(), Reason: s.explain(identity, action, resource, v), Policy: v.Policy, Statement: v.Statement, Sid: v.Sid,
 		Enforced: s.Node.Settings().Access == raftfsm.PoliciesEnforce,
 	}, nil
 }

@@ -68,18 +68,31 @@ func (v *request) isStillPermitted() bool {
 		return s.Access.trusts(v.httpRequest, s.Node.Settings().Access != raftfsm.PoliciesEnforce)
 	case c.token != nil:
 		return tokenCaller(s.Node.Identities(), c.token.Hash, s.Node.Now()).token != nil
-	case c.root || c.state == s.Node.Identities():
+	case c.root:
 		return true
 	}
+	current, ok := s.refresh(c)
+	if !ok || current.state != c.state && s.permit(v.httpRequest, current, v.route) != nil {
+		return false
+	}
+	v.caller = current
+	return true
+}
+
+// refresh returns a user or role session as of the local state, and reports whether its credentials are still valid.
+func (s *server) refresh(c caller) (caller, bool) {
 	c.state = s.Node.Identities()
+	if c.session != nil {
+		session, err := s.roleSessions.Refresh(s.Node, c.state, c.session)
+		if err == nil {
+			c.user, c.session = session.Identity, session
+		}
+		return c, err == nil
+	}
 	user, key := c.state.Key(c.keyID)
 	if key == nil || !key.Active || user.ID != c.user.ID {
-		return false
+		return c, false
 	}
-	c.user = user
-	if s.permit(v.httpRequest, c, v.route) != nil {
-		return false
-	}
-	v.caller = c
-	return true
+	c.user = s.users.UserIn(s.partition(), c.state, user)
+	return c, true
 }

@@ -114,7 +114,7 @@ func (s *server) permitUser(r *http.Request, c caller, t adminapi.Target, action
 		return err
 	}
 	for _, action := range actions {
-		if verdict := s.decide(c.state, c.user, action, resource, s.requestFacts(r)); !verdict.Allowed() {
+		if verdict := s.decide(c.user, action, resource, s.requestFacts(r, c)); !verdict.Allowed() {
 			return refusef(http.StatusForbidden, "%s", s.explain(c.user, action, resource, verdict))
 		}
 	}
@@ -145,7 +145,7 @@ func (s *server) rejectDenied(r *http.Request, c caller, action string, resource
 	if s.Node.Settings().Access != raftfsm.PoliciesEnforce {
 		return nil
 	}
-	v := s.decide(c.state, c.user, action, resource, s.requestFacts(r))
+	v := s.decide(c.user, action, resource, s.requestFacts(r, c))
 	if v.Reason == policy.IdentityDeny || v.Reason == policy.ResourceDeny || v.OverLimit {
 		return refusef(http.StatusForbidden, "%s", s.explain(c.user, action, resource, v))
 	}

@@ -20,8 +20,10 @@ import (
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/gzipped"
 	"holdfast.internal/httpapi/history"
+	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sigv4"
 	"holdfast.internal/sns"
@@ -116,6 +118,9 @@ type server struct {
 
 	survey survey
 
+	users        verdicts.Callers
+	roleSessions *rolesession.Cache
+
 	codePrefix string // random prefix that identifies the sign-in codes issued by this process
 	codes      signInCodes
 	attempts   signInAttempts
@@ -140,7 +145,7 @@ func New(config Config) *Port {
 	if config.History == nil {
 		config.History = history.NewRecorder(config.Node)
 	}
-	s := &server{Config: config, codePrefix: rand.Text()[:8]}
+	s := &server{Config: config, codePrefix: rand.Text()[:8], roleSessions: sessionCacheOf(config.API)}
 	s.addServices()
 	config.Metrics.registry.MustRegister(&collector{s}, &certificateCollector{config.Certificates})
 	config.Metrics.registry.MustRegister(auditMetrics(config.Audit)...)

@@ -33,7 +33,7 @@ func (p *Port) SignIn(r *http.Request, keyID, secret string) (ticket string, err
 		if !p.Approach(r).Private {
 			return credential{}, refusef(http.StatusForbidden, "signing in with a secret access key requires HTTPS or a loopback connection")
 		}
-		holder, err := s.keyCredential(r.Context(), keyID)
+		holder, err := s.keyCredential(r.Context(), keyID, "")
 		given, right := sha256.Sum256([]byte(secret)), sha256.Sum256([]byte(holder.secret))
 		if errors.Is(err, errUnknownKey) || err == nil && subtle.ConstantTimeCompare(given[:], right[:]) == 0 {
 			err = refusef(http.StatusUnauthorized, "the access key is unknown or disabled, or the secret is wrong")

@@ -12,7 +12,7 @@ import (
 
 const (
 	codeLife       = time.Minute
-	maxUnusedCodes = 20 // per access key or token
+	maxUnusedCodes = 20 // per access key, token or role
 
 	attemptWindow    = time.Minute
 	maxWrongAttempts = 5
@@ -31,7 +31,7 @@ func (s *signInCodes) add(code string, c claim, now sqs.Time) bool {
 	for code, other := range s.claims {
 		if now >= other.Expires {
 			delete(s.claims, code)
-		} else if other.KeyID == c.KeyID && bytes.Equal(other.TokenHash, c.TokenHash) {
+		} else if other.hasHolderOf(c) {
 			unused++
 		}
 	}
@@ -44,6 +44,12 @@ func (s *signInCodes) add(code string, c claim, now sqs.Time) bool {
 	c.Expires = now.Add(codeLife)
 	s.claims[code] = c
 	return true
+}
+
+// hasHolderOf reports whether two claims count against the same limit. The sessions of a role share one, because a
+// caller can get any number of them.
+func (c claim) hasHolderOf(other claim) bool {
+	return c.roleID != "" && c.roleID == other.roleID || c.KeyID == other.KeyID && bytes.Equal(c.TokenHash, other.TokenHash)
 }
 
 func (s *signInCodes) take(code string, now sqs.Time) (claim, bool) {

@@ -118,6 +118,8 @@ func (s *server) getTail(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer tail.Close()
+	ctx, cancel := s.untilSessionEnds(r)
+	defer cancel()
 	w.Header().Set("Content-Type", "application/x-ndjson")
 	w.WriteHeader(http.StatusOK)
 	stream := http.NewResponseController(w)
@@ -127,9 +129,9 @@ func (s *server) getTail(w http.ResponseWriter, r *http.Request) {
 		if err := stream.Flush(); err != nil {
 			return // the client disconnected
 		}
-		event, err := tail.Next(r.Context())
+		event, err := tail.Next(ctx)
 		if err != nil {
-			return // the client disconnected or the node is stopping
+			return // the client disconnected, its role session ended, or the node is stopping
 		}
 		step := newStep(stepFor(callerOf(r), event.Step))
 		step.Dropped = event.Dropped

@@ -23,9 +23,13 @@ type claim struct {
 	KeyID     string   `json:"key,omitempty"`
 	TokenHash []byte   `json:"token,omitempty"`
 	Expires   sqs.Time `json:"expires"`
+
+	// SessionToken is set for a role session. Each request verifies it again, so the sign-in ends with the session.
+	SessionToken string `json:"session,omitempty"`
+	roleID       string
 }
 
-// credential is a valid access key or token, with the secret that signs its session tickets.
+// credential is a valid access key, role session or token, with the secret that signs its session tickets.
 type credential struct {
 	caller caller
 	secret string
@@ -38,7 +42,7 @@ var errTicket = refusef(http.StatusUnauthorized, "your session has expired: sign
 // backup knows, so tickets for tokens are signed with the root key's secret.
 func (s *server) credentialOf(ctx context.Context, c claim) (credential, error) {
 	if len(c.TokenHash) != sha256.Size {
-		return s.keyCredential(ctx, c.KeyID)
+		return s.keyCredential(ctx, c.KeyID, c.SessionToken)
 	}
 	if s.RootKey.ID == "" {
 		return credential{}, refusef(http.StatusUnauthorized, "signing in with a token requires a root key on the nodes: use an access key instead")
@@ -56,6 +60,9 @@ func (s *server) credentialOf(ctx context.Context, c claim) (credential, error) 
 func (c caller) claim() claim {
 	if c.token != nil {
 		return claim{TokenHash: c.token.Hash[:]}
+	}
+	if c.session != nil {
+		return claim{KeyID: c.keyID, SessionToken: c.session.Credentials.Token, roleID: c.session.RoleID}
 	}
 	return claim{KeyID: c.keyID}
 }

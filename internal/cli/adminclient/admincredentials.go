@@ -12,6 +12,7 @@ import (
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/identityfile"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/sigv4"
 )
 
@@ -31,9 +32,10 @@ var errNoCredentials = errors.New("set " + TokenVariable + ", or AWS_ACCESS_KEY_
 
 // adminCredentials holds either a bearer token or an access key.
 type adminCredentials struct {
-	token  string
-	key    sigv4.Credentials
-	source string // where the credentials were found, for error messages
+	token   string
+	key     sigv4.Credentials
+	session string // the session token that came with key, if any
+	source  string // where the credentials were found, for error messages
 }
 
 // sendToNode sends a request to one admin port with the credentials found in the environment. The credentials may be
@@ -73,6 +75,7 @@ func findCredentials() (c adminCredentials, err error) {
 		c.token, err = readSecretAt(env(TokenFileVariable))
 	case env("AWS_ACCESS_KEY_ID") != "":
 		c.source, c.key = "AWS_ACCESS_KEY_ID", sigv4.Credentials{ID: env("AWS_ACCESS_KEY_ID"), Secret: env("AWS_SECRET_ACCESS_KEY")}
+		c.session = env("AWS_SESSION_TOKEN")
 	case env("AWS_PROFILE") != "":
 		return profileCredentials(env("AWS_PROFILE"))
 	case env(rootID) != "" && env(rootSecretFile) != "":
@@ -100,7 +103,7 @@ func profileCredentials(name string) (adminCredentials, error) {
 	sections, err := readProfile(name)
 	for _, section := range sections {
 		if key := (sigv4.Credentials{ID: section.values["aws_access_key_id"], Secret: section.values["aws_secret_access_key"]}); key.ID != "" {
-			return adminCredentials{key: key, source: fmt.Sprintf("profile %q in %s", name, section.path)}, nil
+			return adminCredentials{key: key, session: section.values["aws_session_token"], source: fmt.Sprintf("profile %q in %s", name, section.path)}, nil
 		}
 	}
 	if err != nil {
@@ -123,10 +126,14 @@ func (c adminCredentials) present(request *http.Request, now time.Time) error {
 		return fmt.Errorf("%s has no matching secret access key", c.source)
 	}
 	body, err := copyOfBody(request)
-	if err == nil {
-		sigv4.Sign(request, body, c.key, signingRegion, admin.Service, now)
+	if err != nil {
+		return err
 	}
-	return err
+	if _, ours := rolesession.Parse([]byte(c.session)); ours { // any other token is meant for AWS, and is not disclosed
+		request.Header.Set(rolesession.Header, c.session)
+	}
+	sigv4.Sign(request, body, c.key, signingRegion, admin.Service, now)
+	return nil
 }
 
 // correctClock retries a request, signed with the node's time, if clock skew may have caused a 401 response. Operators

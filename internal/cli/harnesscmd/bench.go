@@ -64,6 +64,9 @@ func (c *BenchCommand) signer() bench.Signer {
 	}
 	key, region := sigv4.Credentials{ID: t.AccessKey, Secret: t.SecretKey}, cmp.Or(t.Region, "us-east-1")
 	return func(r *http.Request, body []byte, service string) {
+		if t.SessionToken != "" {
+			r.Header.Set("X-Amz-Security-Token", t.SessionToken)
+		}
 		sigv4.Sign(r, body, key, region, service, time.Now())
 	}
 }
