@@ -4,7 +4,7 @@ import "holdfast.internal/internal/pure/usage"
 
 var (
 	kindUsers    = &usage.Kind{Name: "users", Class: usage.Definitions, Itemized: true}
-	kindRoles    = &usage.Kind{Name: "roles", Class: usage.Definitions, Itemized: true}
+	kindRoles    = &usage.Kind{Name: "roles", Class: usage.Definitions}
 	kindPolicies = &usage.Kind{Name: "managed policies", Class: usage.Definitions, Itemized: true}
 )
 

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"holdfast.internal/iam"
@@ -16,6 +17,20 @@ const assumeRole = "sts:AssumeRole"
 func RoleResource(partition arns.Partition, r *iam.Role) *Resource {
 	trust, _ := Parse(r.Trust) // a nil document allows nothing
 	return &Resource{ARN: r.ARNIn(partition), Account: r.Account, Tags: Tags(r.Tags), Policy: trust}
+}
+
+// Trusted returns the sorted names of the principals that the Allow statements of a trust policy list, for display.
+func Trusted(text string) (names []string) {
+	d, _ := Parse(text) // a nil document has no statements
+	for _, s := range d.statements() {
+		for _, p := range s.Principals {
+			if !s.Deny {
+				names = append(names, p.Name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // ParseTrust parses a trust policy that is about to be stored. Errors wrap ErrMalformed or ErrPrincipal.

@@ -19,6 +19,9 @@ type storedPolicy struct {
 	legacy  bool
 }
 
+// trustPolicy is the storedPolicy.of of a trust policy, which is parsed as a resource policy.
+const trustPolicy SubjectType = "trust policy"
+
 // review is the result of parsing and analyzing a stored policy. It is cached from one report to the next.
 type review struct {
 	document           *policy.Document // parsed policy; nil allows nothing
@@ -121,6 +124,13 @@ func (r *Report) examineIdentityPolicies() {
 		for _, u := range state.Users(a.ID) {
 			for _, p := range u.Inline {
 				examine(a.ID, u.Name+"/"+p.Name, p, func(sh shell) string { return sh.on("user", "show", u.Name) })
+			}
+		}
+		for _, role := range state.Roles(a.ID) {
+			name, show := "role/"+role.Name, func(sh shell) string { return sh.on("role", "show", role.Name) }
+			r.examineStoredPolicy(Subject{PolicySubject, a.ID, name}, storedPolicy{of: trustPolicy, text: role.Trust}, show)
+			for _, p := range role.Inline {
+				examine(a.ID, name+"/"+p.Name, p, show)
 			}
 		}
 	}

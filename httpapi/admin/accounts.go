@@ -14,6 +14,7 @@ type Account struct {
 	ID    string `json:"id"`
 	Name  string `json:"name"`
 	Users int    `json:"users"`
+	Roles int    `json:"roles"`
 	// Stored is the number of messages that count toward the max_messages quota, according to this node's state.
 	Stored int `json:"messages"`
 	identityfile.Quotas
@@ -38,7 +39,10 @@ type AccountChange struct {
 
 func (s *server) getAccounts(r *http.Request, state *iam.State) (any, error) {
 	accounts := each(state.Accounts(), func(a *iam.Account) Account {
-		return Account{ID: a.ID, Name: a.Name, Users: len(state.Users(a.ID)), Stored: storedMessages(s.Node, a.ID), Quotas: identityfile.QuotasOf(a)}
+		return Account{
+			ID: a.ID, Name: a.Name, Users: len(state.Users(a.ID)), Roles: len(state.Roles(a.ID)),
+			Stored: storedMessages(s.Node, a.ID), Quotas: identityfile.QuotasOf(a),
+		}
 	})
 	if own := s.Node.Settings().Account; state.Account(own) == nil {
 		accounts = append(accounts, Account{ID: own, Stored: storedMessages(s.Node, own)})

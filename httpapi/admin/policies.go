@@ -17,6 +17,7 @@ type Policy struct {
 	ARN      string          `json:"arn"`
 	Version  int             `json:"version"`
 	Users    int             `json:"users"` // number of users in this account to which the policy is attached
+	Roles    int             `json:"roles"` // the same of roles
 	Document json.RawMessage `json:"document"`
 }
 
@@ -27,7 +28,14 @@ type StoredPolicy struct {
 }
 
 func (s *server) newPolicy(state *iam.State, account string, p *iam.Policy) Policy {
-	return Policy{Name: p.Name, ARN: p.ARNIn(s.partition()), Version: p.Version, Users: state.Attachments(account, p), Document: json.RawMessage(p.Document)}
+	described := Policy{Name: p.Name, ARN: p.ARNIn(s.partition()), Version: p.Version, Document: json.RawMessage(p.Document)}
+	for _, role := range state.Roles(account) {
+		if slices.Contains(role.Attached, p.Name) {
+			described.Roles++
+		}
+	}
+	described.Users = state.Attachments(account, p) - described.Roles
+	return described
 }
 
 func (s *server) getPolicies(r *http.Request, state *iam.State) (any, error) {

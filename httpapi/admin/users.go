@@ -33,17 +33,26 @@ type AddedUser struct {
 }
 
 func (s *server) newUser(u *iam.User) User {
-	user := User{
-		Name: u.Name, ARN: u.ARNIn(s.partition()), ID: u.ID, CreatedMS: int64(u.Created), Tags: map[string]string{},
-		Attached: append([]string{}, u.Attached...), Inline: map[string]json.RawMessage{}, Keys: keysOf(u),
+	return User{
+		Name: u.Name, ARN: u.ARNIn(s.partition()), ID: u.ID, CreatedMS: int64(u.Created), Tags: identityTags(u.Tags),
+		Attached: append([]string{}, u.Attached...), Inline: inlineDocuments(u.Inline), Keys: keysOf(u),
 	}
-	for _, t := range u.Tags {
-		user.Tags[t.Key] = t.Value
+}
+
+func identityTags(tags []iam.Tag) map[string]string {
+	values := map[string]string{}
+	for _, t := range tags {
+		values[t.Key] = t.Value
 	}
-	for _, p := range u.Inline {
-		user.Inline[p.Name] = json.RawMessage(p.Document)
+	return values
+}
+
+func inlineDocuments(policies []*iam.Policy) map[string]json.RawMessage {
+	documents := map[string]json.RawMessage{}
+	for _, p := range policies {
+		documents[p.Name] = json.RawMessage(p.Document)
 	}
-	return user
+	return documents
 }
 
 // findUser looks up a user in the account named in the request path.

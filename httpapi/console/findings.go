@@ -46,6 +46,8 @@ func subjectPath(s trouble.Subject) string {
 		return schedulePath(s.Account, s.Name)
 	case s.Type == flow.FunctionSubject:
 		return functionPath(s.Name)
+	case s.Type == roleSubject:
+		return "/role" + roleQuery(s.Account, s.Name)
 	case s.Account != "":
 		return "/queues?account=" + s.Account
 	}

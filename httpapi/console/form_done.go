@@ -15,8 +15,9 @@ import (
 var (
 	doneNouns = []string{
 		"queue", "topic", "subscription", "bus", "rule", "target", "schedule", "schedule group", "alarm", "alarm actions", "mapping", "function", "redrive",
+		"sessions",
 	}
-	doneVerbs = []string{"created", "pending", "updated", "enabled", "disabled", "deleted", "started", "canceled", "added", "removed", "unchanged"}
+	doneVerbs = []string{"created", "pending", "updated", "enabled", "disabled", "deleted", "started", "canceled", "added", "removed", "revoked", "unchanged"}
 	// doneAdvice is for the changes that have no effect by themselves.
 	doneAdvice = map[string]string{
 		"subscription pending": " Delivery starts after the endpoint confirms the subscription.",

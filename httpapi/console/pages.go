@@ -13,7 +13,7 @@ type page struct {
 }
 
 func pages() []page {
-	return slices.Concat(corePages(), busPages(), schedulePages(), alarmPages(), functionPages(), topicDeletionPages())
+	return slices.Concat(corePages(), busPages(), schedulePages(), alarmPages(), functionPages(), rolePages(), topicDeletionPages())
 }
 
 // withForm returns the two routes of a page that shows a form and handles its submission.

@@ -69,6 +69,7 @@ type policyView struct {
 	Text       string
 	Statements []policy.Statement
 	Problem    error // why the policy cannot be parsed
+	OfIdentity bool  // the statements have no principals
 }
 
 // statementsOf parses the access policy of a queue or topic with the same parser as the broker.

@@ -82,6 +82,7 @@ type layout struct {
 	Node        string
 	ReadOnly    bool
 	SeesCluster bool
+	SeesRoles   bool
 	NotReady    string
 	Banner      banner
 }
@@ -117,7 +118,7 @@ func (v *request) layout(page view) layout {
 	}
 	return layout{
 		view: page, Session: v.session, Node: v.server.Node, ReadOnly: v.server.Mode != Full,
-		SeesCluster: v.seesCluster(), NotReady: v.notReady(), Banner: v.banner,
+		SeesCluster: v.seesCluster(), SeesRoles: v.seesRoles(), NotReady: v.notReady(), Banner: v.banner,
 	}
 }
 

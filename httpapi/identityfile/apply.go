@@ -28,7 +28,7 @@ type Node interface {
 // Options say how a file is applied.
 type Options struct {
 	DryRun    bool
-	Prune     bool   // remove what the file does not name
+	Prune     bool   // remove what the file does not name, except roles and what they need
 	RootKeyID string // access key ID of the root key, which no user's key may reuse
 }
 
@@ -54,17 +54,17 @@ func Apply(ctx context.Context, node Node, f *File, options Options) (Report, er
 		return Report{}, &RefusedError{err.Error()}
 	}
 	for attempt := 1; ; attempt++ {
-		changes, err := applyOnce(ctx, node, f, options)
+		changes, kept, err := applyOnce(ctx, node, f, options)
 		if e, ok := errors.AsType[*iam.Error](err); !ok || e.Code != iam.ConcurrentModification || attempt == maxAttempts {
-			return Report{Changes: changes, Warnings: warnings}, err
+			return Report{Changes: changes, Warnings: append(warnings, kept...)}, err
 		}
 	}
 }
 
-func applyOnce(ctx context.Context, node Node, f *File, options Options) (changes []string, err error) {
+func applyOnce(ctx context.Context, node Node, f *File, options Options) (changes, kept []string, err error) {
 	state, err := node.CurrentIdentities(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	at := momentOf(node)
 	p := plan{Options: options, state: state, ring: node.Keyring(), lines: []string{}}
@@ -73,19 +73,19 @@ func applyOnce(ctx context.Context, node Node, f *File, options Options) (change
 	}
 	for _, a := range f.Accounts {
 		if err := p.account(a); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	if err := p.rehearse(at); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if !p.DryRun && len(p.changes) > 0 {
 		outcome, err := node.Do(ctx, iam.Update{IfRevision: state.Revision(), Changes: p.changes})
 		if err := cmp.Or(err, outcome.Err); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
-	return p.lines, nil
+	return p.lines, p.kept, nil
 }
 
 // viewer is implemented by *cluster.Node. It is separate from Node, whose method set is a released API.

@@ -20,6 +20,7 @@ type plan struct {
 	ring    *keyring.Ring
 	changes []iam.Change
 	lines   []string // description of each element of changes
+	kept    []string // what pruning leaves although the file does not name it
 }
 
 func (p *plan) add(change iam.Change, format string, args ...any) {

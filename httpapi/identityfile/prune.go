@@ -1,6 +1,7 @@
 package identityfile
 
 import (
+	"fmt"
 	"iter"
 	"maps"
 	"slices"
@@ -9,7 +10,7 @@ import (
 )
 
 // prune removes everything that the file does not name. Removals come first in a plan, which frees quota for the
-// additions and lets a key move to another user.
+// additions and lets a key move to another user. A file cannot name roles, so they stay with their policies and accounts.
 func (p *plan) prune(f *File, defaultAccount string) {
 	for _, old := range p.state.Accounts() {
 		a, named := find(f.Accounts, func(a Account) bool { return a.ID == old.ID })
@@ -20,12 +21,26 @@ func (p *plan) prune(f *File, defaultAccount string) {
 				p.add(iam.DeleteUser{Account: old.ID, User: stored.Name, Force: true}, "remove user %s/%s", old.ID, stored.Name)
 			}
 		}
+		roleOf := map[string]string{} // a role to which each policy is attached
+		for _, r := range p.state.Roles(old.ID) {
+			for _, name := range r.Attached {
+				roleOf[name] = r.Name
+			}
+		}
 		for _, stored := range p.state.Policies(old.ID) {
-			if !hasName(maps.Keys(a.Policies), stored.Name) {
+			switch role, attached := roleOf[stored.Name]; {
+			case hasName(maps.Keys(a.Policies), stored.Name):
+			case attached:
+				p.kept = append(p.kept, fmt.Sprintf("policy %s/%s is kept, because it is attached to role %s", old.ID, stored.Name, role))
+			default:
 				p.add(iam.DeletePolicy{Account: old.ID, Policy: stored.Name}, "remove policy %s/%s", old.ID, stored.Name)
 			}
 		}
-		if !named && old.ID != defaultAccount {
+		switch {
+		case named || old.ID == defaultAccount:
+		case len(p.state.Roles(old.ID)) > 0:
+			p.kept = append(p.kept, fmt.Sprintf("account %s is kept, because it has roles", old.ID))
+		default:
 			p.add(iam.DeleteAccount{ID: old.ID}, "remove account %s", old.ID)
 		}
 	}

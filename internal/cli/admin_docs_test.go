@@ -83,6 +83,7 @@ var adminBodies = []any{
 	admin.RedriveProgress{},
 	admin.Redriven{},
 	admin.Resealed{},
+	admin.Role{},
 	admin.RunningTask{},
 	admin.Send{},
 	admin.Sent{},

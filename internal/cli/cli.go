@@ -40,6 +40,7 @@ type grammar struct {
 	Function   queuecmd.FunctionCommand   `cmd:"" help:"List functions and event source mappings."`
 	Account    iamcmd.AccountCommand      `cmd:"" help:"Manage accounts and their quotas."`
 	User       iamcmd.UserCommand         `cmd:"" help:"Manage the users of an account."`
+	Role       iamcmd.RoleCommand         `cmd:"" help:"Show roles, and revoke their sessions."`
 	Key        iamcmd.KeyCommand          `cmd:"" help:"Manage access keys."`
 	Policy     iamcmd.PolicyCommand       `cmd:"" help:"Manage and test the policies that authorize users."`
 	Token      iamcmd.TokenCommand        `cmd:"" help:"Manage bearer tokens for the admin port."`

@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	randomText = regexp.MustCompile(`(AKIA|AIDA|SECRET_ACCESS_KEY=|hft_)[\w+/]+`)
+	randomText = regexp.MustCompile(`(AKIA|AIDA|AROA|SECRET_ACCESS_KEY=|hft_)[\w+/]+`)
 	momentText = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ][\d:.]+Z?`)
 )
 

@@ -23,6 +23,7 @@ export function tour(shop: Shop): Stop[] {
   const text = encodeURIComponent(shop.text);
   const deadLetter = queue(`orders-dead/messages/${shop.deadLetter}`);
   const rule = `?account=${account}&name=default/${"W".repeat(64)}`; // and the schedule of that name
+  const role = `?account=${account}&name=${"W".repeat(64)}`;
   const below = (parent: string, query: string, ...pages: string[]) =>
     pages.map((page) => ({ name: `${parent}-${page.replace("/", "-")}`, path: `/${parent}/${page}${query}` }));
 
@@ -73,6 +74,9 @@ export function tour(shop: Shop): Stop[] {
     { name: "mapping-create", path: `/mappings/create?function=${text}` },
     { name: "mapping-edit", path: `/mappings/${account}/${shop.mapping}/edit` },
     { name: "mapping-delete", path: `/mappings/${account}/${shop.mapping}/delete?queue=orders` },
+    { name: "roles", path: "/roles" },
+    { name: "role", path: `/role${role}`, quotes: true },
+    { name: "role-revoke", path: `/role/revoke${role}` },
     { name: "queues", path: "/queues" },
     { name: "queues-none", path: `/queues?match=${text}` },
     { name: "queue", path: queue("orders"), quotes: true },

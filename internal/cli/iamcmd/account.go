@@ -13,7 +13,7 @@ type AccountCommand struct {
 	List   accountList   `cmd:"" help:"List accounts with their quotas."`
 	Add    accountAdd    `cmd:"" help:"Add an account."`
 	Set    accountSet    `cmd:"" help:"Change the name or the quotas of an account."`
-	Remove accountRemove `cmd:"" help:"Remove an account that has no users, policies, queues or other resources."`
+	Remove accountRemove `cmd:"" help:"Remove an account that has no users, roles, policies, queues or other resources."`
 }
 
 type accountList struct{ identityClient }
@@ -23,10 +23,10 @@ func (c *accountList) Run(out *cmdutil.Console) error {
 	if err != nil {
 		return err
 	}
-	lines := []string{row("id", "name", "users", "max queues", "max topics", "max rate", "messages", "max messages", "max queue messages")}
+	lines := []string{row("id", "name", "users", "max queues", "max topics", "max rate", "messages", "max messages", "max queue messages", "roles")}
 	for _, a := range accounts {
 		lines = append(lines, row(a.ID, a.Name, a.Users, quotaCell(a.Queues), quotaCell(a.Topics), quotaCell(a.Rate),
-			a.Stored, quotaCell(*cmp.Or(a.Messages, new(0))), quotaCell(*cmp.Or(a.QueueMessages, new(0)))))
+			a.Stored, quotaCell(*cmp.Or(a.Messages, new(0))), quotaCell(*cmp.Or(a.QueueMessages, new(0))), a.Roles))
 	}
 	return c.print(out, accounts, lines...)
 }

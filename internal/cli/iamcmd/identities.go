@@ -23,7 +23,7 @@ type identitiesApply struct {
 	identityClient
 	File   string `arg:"" type:"path" help:"YAML or JSON identities file, or - for standard input."`
 	DryRun bool   `env:"-" help:"Show the changes without applying them."`
-	Prune  bool   `env:"-" help:"Remove identities that are not in the file, in all accounts."`
+	Prune  bool   `env:"-" help:"Remove identities that are not in the file, in all accounts. Roles, their policies and their accounts are kept."`
 }
 
 func (c *identitiesApply) Run(out *cmdutil.Console) error {

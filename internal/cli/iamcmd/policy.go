@@ -18,8 +18,8 @@ type PolicyCommand struct {
 	Show   policyShow   `cmd:"" help:"Print the document of a policy."`
 	Attach policyAttach `cmd:"" help:"Attach a policy to a user."`
 	Detach policyDetach `cmd:"" help:"Detach a policy from a user."`
-	Remove policyRemove `cmd:"" help:"Remove a policy that is not attached to any user."`
-	Check  policyCheck  `cmd:"" help:"Check whether a user is authorized for an action, and show the deciding statement."`
+	Remove policyRemove `cmd:"" help:"Remove a policy that is not attached to any user or role."`
+	Check  policyCheck  `cmd:"" help:"Check whether a user or role is authorized for an action, and show the deciding statement."`
 }
 
 type policyList struct{ accountClient }
@@ -29,9 +29,9 @@ func (c *policyList) Run(out *cmdutil.Console) error {
 	if err := c.call(out, adminRequest{method: http.MethodGet, path: route{"policies"}}, &policies); err != nil {
 		return err
 	}
-	lines := []string{row("name", "version", "users", "arn")}
+	lines := []string{row("name", "version", "users", "arn", "roles")}
 	for _, p := range policies {
-		lines = append(lines, row(p.Name, p.Version, p.Users, p.ARN))
+		lines = append(lines, row(p.Name, p.Version, p.Users, p.ARN, p.Roles))
 	}
 	return c.print(out, policies, lines...)
 }
@@ -102,7 +102,8 @@ func (c *policyRemove) Run(out *cmdutil.Console) error {
 }
 
 type policyCheck struct {
-	oneUser
+	accountClient
+	User     string   `arg:"" help:"Name of the user, or role/NAME for a role."`
 	Action   string   `arg:"" help:"An action such as sqs:SendMessage."`
 	Resource string   `arg:"" help:"An ARN, *, or the name of a queue or topic of the account."`
 	Context  []string `placeholder:"KEY=VALUE" help:"Condition keys of the request, such as aws:SourceIp=10.1.2.3."`
@@ -111,6 +112,9 @@ type policyCheck struct {
 // Run prints the authorization decision, and succeeds only if the action is allowed.
 func (c *policyCheck) Run(out *cmdutil.Console) error {
 	check := admin.Check{User: c.User, Action: c.Action, Resource: c.Resource, Context: map[string][]string{}}
+	if role, isRole := strings.CutPrefix(c.User, "role/"); isRole {
+		check.User, check.Role = "", role
+	}
 	for _, pair := range c.Context {
 		key, value, ok := strings.Cut(pair, "=")
 		if key = strings.TrimSpace(key); !ok || key == "" {

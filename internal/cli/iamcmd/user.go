@@ -1,6 +1,7 @@
 package iamcmd
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
@@ -78,16 +79,20 @@ func (c *userShow) Run(out *cmdutil.Console) error {
 	for _, k := range u.Keys {
 		lines = append(lines, row("key", fmt.Sprintf("%s, %s, last used: %s", k.ID, keyState(k.Active), timeOrNever(k.LastUsedMS))))
 	}
-	for _, name := range u.Attached {
+	return c.print(out, u, append(lines, policyAndTagRows(u.Attached, u.Inline, u.Tags)...)...)
+}
+
+func policyAndTagRows(attached []string, inline map[string]json.RawMessage, tags map[string]string) (lines []string) {
+	for _, name := range attached {
 		lines = append(lines, row("policy", name))
 	}
-	for _, name := range slices.Sorted(maps.Keys(u.Inline)) {
-		lines = append(lines, row("inline policy", name+" "+string(u.Inline[name])))
+	for _, name := range slices.Sorted(maps.Keys(inline)) {
+		lines = append(lines, row("inline policy", name+" "+string(inline[name])))
 	}
-	for _, key := range slices.Sorted(maps.Keys(u.Tags)) {
-		lines = append(lines, row("tag", key+"="+u.Tags[key]))
+	for _, key := range slices.Sorted(maps.Keys(tags)) {
+		lines = append(lines, row("tag", key+"="+tags[key]))
 	}
-	return c.print(out, u, lines...)
+	return lines
 }
 
 type userRemove struct {
