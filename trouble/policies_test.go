@@ -38,6 +38,10 @@ func TestPolicyFindings(t *testing.T) {
 		return strings.Replace(resourcePolicy("Deny", ""), `"Condition":{}`, `"Resource":"`+resource+`"`, 1)
 	}
 	mistyped := iam.PutUserPolicy{Account: own, User: "u", Policy: "p", Document: `{"Statement":{"Effect":"Deny","Action":"sqs:SendMesage","Resource":"*"}}`}
+	role := func(condition string) iam.CreateRole {
+		const trust = `{"Statement":{"Effect":"Allow","Action":"sts:AssumeRole","Principal":{"Service":"events.amazonaws.com"}`
+		return iam.CreateRole{Account: own, Role: "r", Trust: trust + condition + "}}"}
+	}
 	for _, c := range []struct {
 		change     func(*world)
 		want, says string
@@ -57,6 +61,12 @@ func TestPolicyFindings(t *testing.T) {
 		{ofQueue(denyOn("arn:aws:sqs:::q"), false), "warning policy-cannot-match q", "arn:aws:sqs:eu-west-1:" + own + ":q"},
 		{ofTopic(denyOn("arn:aws:sns:::t")), "warning policy-cannot-match t", "arn:aws:sns:eu-west-1:" + own + ":t"},
 		{identities(5, iam.CreateUser{Account: own, User: "u"}, mistyped), "warning policy-cannot-match u/p", "sqs:SendMesage"},
+		{identities(6, role("")), "", ""},
+		{identities(6, role(`,"Condition":{"Null":{"aws:SourceAcount":"false"}}`)), "warning policy-cannot-match role/r", "aws:SourceAcount"},
+		{
+			identities(6, role(""), iam.PutRolePolicy{Account: own, Role: "r", Policy: "p", Document: mistyped.Document}),
+			"warning policy-cannot-match role/r/p", "sqs:SendMesage",
+		},
 	} {
 		w := newWorld()
 		w.StateVersion = 5

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/policy"
@@ -50,7 +51,9 @@ func (r roleRow) PolicyNames() []string {
 // MaxSessionMS returns the longest duration of a session in milliseconds.
 func (r roleRow) MaxSessionMS() int64 { return int64(r.MaxSessionSeconds) * 1_000 }
 
-func (r roleRow) route() string { return pathOf("accounts", r.Account, "roles", r.Name) }
+func (r roleRow) route() string {
+	return strings.ReplaceAll(pathOf("accounts", r.Account, "roles", r.Name), ".", "%2E")
+}
 
 func rolesPage(v *request) error {
 	page := struct {

@@ -16,7 +16,7 @@ import (
 // IdentitiesCommand is the command holdfast identities.
 type IdentitiesCommand struct {
 	Apply  identitiesApply  `cmd:"" help:"Create and update the accounts, users, keys and policies in a file, atomically."`
-	Export identitiesExport `cmd:"" help:"Print all identities in the format that apply reads, without secrets."`
+	Export identitiesExport `cmd:"" help:"Print all identities except roles in the format that apply reads, without secrets."`
 }
 
 type identitiesApply struct {
