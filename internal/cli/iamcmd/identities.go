@@ -16,14 +16,14 @@ import (
 // IdentitiesCommand is the command holdfast identities.
 type IdentitiesCommand struct {
 	Apply  identitiesApply  `cmd:"" help:"Create and update the accounts, users, keys and policies in a file, atomically."`
-	Export identitiesExport `cmd:"" help:"Print all identities in the format that apply reads, without secrets."`
+	Export identitiesExport `cmd:"" help:"Print all identities except roles in the format that apply reads, without secrets."`
 }
 
 type identitiesApply struct {
 	identityClient
 	File   string `arg:"" type:"path" help:"YAML or JSON identities file, or - for standard input."`
 	DryRun bool   `env:"-" help:"Show the changes without applying them."`
-	Prune  bool   `env:"-" help:"Remove identities that are not in the file, in all accounts."`
+	Prune  bool   `env:"-" help:"Remove identities that are not in the file, in all accounts. Roles, their policies and their accounts are kept."`
 }
 
 func (c *identitiesApply) Run(out *cmdutil.Console) error {

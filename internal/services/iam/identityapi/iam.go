@@ -2,6 +2,8 @@ package identityapi
 
 import (
 	"errors"
+	"fmt"
+	"strings"
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/httpapi/iamapi"
@@ -17,7 +19,8 @@ func IAM() *awsapi.Service {
 	var actions []awsapi.Action
 	for _, a := range iamapi.Actions {
 		run := func(r *request) error { return runIAM(r, a) }
-		actions = append(actions, awsapi.Action{Name: a.Name, Run: run, Rule: awsapi.OnNothing, Output: a.Output})
+		inProcess := strings.Contains(a.Name, "Role") || a.Name == "ListPolicies" // what the resources file needs; none returns a secret
+		actions = append(actions, awsapi.Action{Name: a.Name, Run: run, Rule: awsapi.OnNothing, Output: a.Output, InProcess: inProcess})
 	}
 	s := newService("iam", iamapi.Version, iamapi.Namespace, actions)
 	s.Code, s.Message = shapeOf, errorMessage
@@ -27,6 +30,8 @@ func IAM() *awsapi.Service {
 
 func auditParameters(p awsapi.Parameters) {
 	p.Texts("UserName", "NewUserName", "Path", "NewPath", "Status", "PolicyName", "PolicyArn", "PolicyDocument", "VersionId")
+	p.Texts("RoleName", "AssumeRolePolicyDocument")
+	p.Numbers("MaxSessionDuration")
 	p.KeyID("AccessKeyId")
 }
 
@@ -47,13 +52,16 @@ func runIAM(r *request, a iamapi.Action) error {
 	if broker.Settings().Access != r.Settings.Access {
 		return raftfsm.ErrOutdated
 	}
+	version := broker.Settings().Version
+	if version < a.Since {
+		return awsapi.Unavailable.With(fmt.Sprintf("The IAM action %s requires state version %d, and the cluster is at version %d. "+
+			"Upgrade every member of the cluster.", a.Name, a.Since, version))
+	}
 	call := iamapi.Request{
 		In: r.In, Out: r.Out, Region: r.Settings.Region, Partition: r.Settings.Partition, Account: r.Caller.Account,
-		Identities: identities, Keyring: broker.Keyring(), Gateway: iamGateway{r},
+		Identities: identities, StateVersion: version, Keyring: broker.Keyring(), Gateway: iamGateway{r},
 	}
-	if r.Caller.User != nil {
-		call.Caller = r.Caller.User.Name
-	}
+	call.Caller, call.BySession = r.Identity().Name, r.Caller.IsSession()
 	return iamError(a.Run(call))
 }
 
