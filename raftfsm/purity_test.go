@@ -51,7 +51,7 @@ var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.Sorted
 // TestCoresArePure keeps the state machines deterministic. It forbids I/O, clocks, randomness, goroutines, channels,
 // locks, floating-point arithmetic, unordered map iteration and the toolchain's Unicode tables.
 func TestCoresArePure(t *testing.T) {
-	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/pure/arns", "../internal/pure/binding", "../internal/pure/typo", "../internal/services/cloudwatch", "../internal/raftfsm/fsm", "../internal/raftfsm/function", "../internal/services/lambda", "../internal/raftfsm/loss", "../internal/pure/metricdata", "../internal/pure/semantics", "../internal/pure/unicode15"}
+	dirs := []string{"../sqs", "../sns", "../iam", "../policy", "../internal/pure/arns", "../internal/pure/binding", "../internal/pure/typo", "../internal/services/cloudwatch", "../internal/raftfsm/fsm", "../internal/raftfsm/function", "../internal/services/lambda", "../internal/services/logs", "../internal/raftfsm/loss", "../internal/pure/metricdata", "../internal/pure/semantics", "../internal/pure/unicode15"}
 	dirs = append(dirs, "../internal/services/eventbridge/eventformat", "../internal/services/eventbridge/eventrule", "../internal/services/eventbridge/events", "../internal/pure/jsonscan", "../internal/services/eventbridge/scheduler", "../internal/pure/share", "../internal/pure/sorted", "../internal/pure/target", "../internal/services/eventbridge/timer", "../internal/pure/usage")
 	err := filepath.WalkDir("../pure", func(path string, entry os.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {

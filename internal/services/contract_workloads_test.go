@@ -51,7 +51,7 @@ type flow struct {
 func workloads() map[string]workload {
 	return map[string]workload{
 		"sqs": queueWorkload(), "sns": topicWorkload(), "iam": identityWorkload(), "lambda": mappingWorkload(),
-		"cloudwatch": alarmWorkload(), "events": busWorkload(), "scheduler": scheduleWorkload(),
+		"cloudwatch": alarmWorkload(), "events": busWorkload(), "scheduler": scheduleWorkload(), "logs": logGroupWorkload(),
 	}
 }
 

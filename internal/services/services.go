@@ -30,6 +30,9 @@ import (
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
 	"holdfast.internal/internal/services/lambda/lambdaapi"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
+	"holdfast.internal/internal/services/logs"
+	"holdfast.internal/internal/services/logs/logsadmin"
+	"holdfast.internal/internal/services/logs/logsapi"
 	"holdfast.internal/internal/services/sns/snsapi"
 	"holdfast.internal/internal/services/sns/snsmetrics"
 	"holdfast.internal/internal/services/sqs/sqsapi"
@@ -61,13 +64,13 @@ func All() List {
 			State: cloudwatch.Service, API: cloudwatchapi.Service(), Admin: cloudwatchadmin.New, Workers: []worker.Factory{cloudwatchworker.New},
 			Metrics: metricrecorder.Part{Sources: []metricrecorder.Source{cloudwatchadmin.FindingsSource()}, Pins: cloudwatchworker.Pins},
 		},
-		{API: cloudwatchapi.Logs()},
 		{
 			State: events.Service, API: eventsapi.Service(), Admin: eventsadmin.New, Workers: []worker.Factory{timerworker.For(events.Name)},
 			Metrics: eventsadmin.Metrics(),
 		},
 		{State: scheduler.Service, API: schedulerapi.Service(), Admin: scheduleradmin.New, Workers: []worker.Factory{timerworker.For(scheduler.Name)}},
 		{API: eventsapi.Pipes()},
+		{State: logs.Service, API: logsapi.Service(), Admin: logsadmin.New},
 	}
 }
 

@@ -82,17 +82,6 @@ func TestTagActionsStayWithSNSUnlessVersionOrSignatureSaysOtherwise(t *testing.T
 	}
 }
 
-func TestThereAreNoLogGroups(t *testing.T) {
-	f := start(t, func(c *cluster.Config) { c.Seed.Access = raftfsm.PoliciesEnforce })
-	for action, want := range map[string]string{"DescribeLogGroups": `{"logGroups":[]}`, "PutLogEvents": "does not support Logs_20140328.PutLogEvents"} {
-		const contentType = "application/x-amz-json-1.1"
-		got := f.post("logs", "/", []byte(`{"limit":1}`), "Content-Type", contentType, "X-Amz-Target", "Logs_20140328."+action)
-		if !bytes.Contains(got.body, []byte(want)) || got.header.Get("Content-Type") != contentType {
-			t.Errorf("%s: got %s %v, want %s", action, got.body, got.header, want)
-		}
-	}
-}
-
 func TestCBORResponseWithoutOutputHasNoContentType(t *testing.T) {
 	f := startWithoutEvaluator(t).in(cborProtocol)
 	got := f.call("EnableAlarmActions", `{"AlarmNames":["a"]}`)
