@@ -18,6 +18,7 @@ import (
 	"holdfast.internal/internal/cluster/keyusage"
 	"holdfast.internal/internal/cluster/metricrecorder"
 	"holdfast.internal/internal/cluster/metricstore"
+	"holdfast.internal/internal/cluster/oidc"
 	"holdfast.internal/internal/cluster/signingkey"
 	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/raftfsm"
@@ -51,6 +52,7 @@ type Node struct {
 	workers       []worker.Worker
 	tasks         worker.Tasks
 	endpoints     delivery.Client // shared by the workers
+	issuerKeys    oidc.Cache
 	metricStore   *metricstore.Store
 	recorder      atomic.Pointer[metricrecorder.Recorder]
 	startedAt     time.Duration

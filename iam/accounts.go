@@ -90,7 +90,7 @@ func (c DeleteAccount) apply(d *draft) *Error {
 		return refuse(DeleteConflict, ReasonDefaultAccount, c.ID)
 	case d.Account(c.ID) == nil:
 		return Missing(ReasonNoSuchAccount, c.ID)
-	case len(d.Users(c.ID)) > 0 || len(d.Roles(c.ID)) > 0 || len(d.Policies(c.ID)) > 0:
+	case len(d.Users(c.ID)) > 0 || len(d.Roles(c.ID)) > 0 || len(d.Policies(c.ID)) > 0 || len(d.OIDCProviders(c.ID)) > 0:
 		return refuse(DeleteConflict, ReasonAccountHasIdentities, c.ID)
 	case d.at.HasResources != nil && d.at.HasResources(c.ID):
 		return refuse(DeleteConflict, ReasonAccountHasResources, c.ID)

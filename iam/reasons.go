@@ -43,5 +43,7 @@ const (
 	ReasonRoleExists           Reason = "RoleExists"
 	ReasonRoleInlineTooLarge   Reason = "RoleInlineTooLarge"
 	ReasonBadMaxSession        Reason = "BadMaxSession"
+	ReasonNoSuchOIDCProvider   Reason = "NoSuchOIDCProvider"
+	ReasonOIDCProviderExists   Reason = "OIDCProviderExists"
 	ReasonPanicked             Reason = "Panicked"
 )

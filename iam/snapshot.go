@@ -18,6 +18,7 @@ func StateFields(f *fields.Walk, from *State) *State {
 	}
 	if f.Since(rolesVersion) {
 		s.roles = fields.Ascending(f, s.roles, compareRows, shared(roleFields))
+		s.providers = fields.Ascending(f, s.providers, compareRows, shared(providerFields))
 	}
 	if f.Reading {
 		s.index(f)
@@ -36,6 +37,9 @@ func (s *State) index(f *fields.Walk) {
 			f.Check(s.takes(k.Secret), "secrets under two master keys")
 			s.owners[k.ID], s.masterKey = u, k.Secret.MasterKey
 		}
+	}
+	for _, p := range s.providers {
+		f.Check(s.Account(p.Account) != nil, "OIDC provider without an account")
 	}
 	for _, r := range s.roles {
 		s.checkReferences(f, r.Account, r.Attached)

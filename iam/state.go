@@ -20,6 +20,7 @@ type State struct {
 	tokens   table[*Token]
 
 	deletions table[deletion]
+	providers table[*OIDCProvider]
 
 	owners    map[string]*User // user that owns each access key, by key ID
 	signers   map[string]*Role // role that owns each session key, by key ID
@@ -46,6 +47,7 @@ func (s *State) clone() *State {
 	next.policies = slices.Clone(s.policies)
 	next.tokens = slices.Clone(s.tokens)
 	next.deletions = slices.Clone(s.deletions)
+	next.providers = slices.Clone(s.providers)
 	next.owners = maps.Clone(s.owners)
 	next.signers = maps.Clone(s.signers)
 	return &next

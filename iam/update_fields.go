@@ -48,6 +48,10 @@ var changeKinds = [...]changeKind{
 	kindOf[RequireRole](34).since(rolesVersion),
 	kindOf[AddSessionKey](35).since(rolesVersion),
 	kindOf[RevokeSessions](36).since(rolesVersion),
+	kindOf[CreateOIDCProvider](40).since(rolesVersion),
+	kindOf[UpdateOIDCProvider](41).since(rolesVersion),
+	kindOf[DeleteOIDCProvider](42).since(rolesVersion),
+	kindOf[RequireOIDCProvider](43).since(rolesVersion),
 }
 
 type changeKind struct {

@@ -196,6 +196,10 @@ func randomChange(r *rand.Rand, s *State) Change {
 		RequireRole{account, user, roleID, tags},
 		AddSessionKey{account, user, roleID, secret},
 		RevokeSessions{account, user},
+		CreateOIDCProvider{account, user, []string{text, key}, nil, tags},
+		UpdateOIDCProvider{account, user, text, key, tags, []string{"a"}, &[]string{strings.Repeat(text, 40)}, &[]OIDCKey{{key, text, user}}},
+		DeleteOIDCProvider{account, user},
+		RequireOIDCProvider{account, user, tags},
 		Reseal{[]KeySecret{{SessionKeyID(roleID), secret}}},
 	}
 	return changes[r.IntN(len(changes))]

@@ -3,9 +3,10 @@ package iam
 import "holdfast.internal/internal/pure/usage"
 
 var (
-	kindUsers    = &usage.Kind{Name: "users", Class: usage.Definitions, Itemized: true}
-	kindRoles    = &usage.Kind{Name: "roles", Class: usage.Definitions, Itemized: true}
-	kindPolicies = &usage.Kind{Name: "managed policies", Class: usage.Definitions, Itemized: true}
+	kindUsers     = &usage.Kind{Name: "users", Class: usage.Definitions, Itemized: true}
+	kindRoles     = &usage.Kind{Name: "roles", Class: usage.Definitions, Itemized: true}
+	kindPolicies  = &usage.Kind{Name: "managed policies", Class: usage.Definitions, Itemized: true}
+	kindProviders = &usage.Kind{Name: "OIDC providers", Class: usage.Definitions, Itemized: true}
 )
 
 // Estimated memory per object in bytes, excluding the contents of strings.
@@ -14,6 +15,8 @@ const (
 	roleMemory       = 600 // includes the session key
 	policyMemory     = 250
 	keyMemory        = 250
+	providerMemory   = 200
+	stringMemory     = 16 // per element of a provider's lists
 	attachmentMemory = 32 // per policy attached to a user or role
 )
 
@@ -29,6 +32,9 @@ func (s *State) Usage() (ledger usage.Ledger) {
 	}
 	for _, p := range s.policies {
 		ledger.Add(p.Account, kindPolicies, usage.Amount{Count: 1, Memory: p.memory()})
+	}
+	for _, p := range s.providers {
+		ledger.Add(p.Account, kindProviders, usage.Amount{Count: 1, Memory: p.memory()})
 	}
 	return ledger
 }
@@ -52,8 +58,8 @@ func tagsMemory(tags []Tag) (n int) {
 	return n
 }
 
-// Defines returns the account of the first user, role or managed policy that u creates. It returns "" if u creates
-// none, or if u.Grows is false.
+// Defines returns the account of the first user, role, managed policy or OIDC provider that u creates. It returns ""
+// if u creates none, or if u.Grows is false.
 func (u Update) Defines() string {
 	if !u.Grows() {
 		return ""
@@ -65,6 +71,8 @@ func (u Update) Defines() string {
 		case CreateRole:
 			return c.Account
 		case CreatePolicy:
+			return c.Account
+		case CreateOIDCProvider:
 			return c.Account
 		}
 	}
@@ -78,7 +86,7 @@ func (u Update) Grows() bool {
 	for _, c := range u.Changes {
 		switch c := c.(type) {
 		case DeleteAccount, DeleteUser, DeleteKey, DeleteToken, DeletePolicy, DeleteUserPolicy, DetachPolicy,
-			DeleteRole, DeleteRolePolicy, DetachRolePolicy, RevokeSessions:
+			DeleteRole, DeleteRolePolicy, DetachRolePolicy, RevokeSessions, DeleteOIDCProvider:
 			return false
 		case PutUserPolicy, AttachPolicy, PutRolePolicy, AttachRolePolicy: // not growth: a Deny policy is a common way to lock someone out
 		case AddSessionKey: // not growth: consumers need credentials to end the backpressure
@@ -86,12 +94,14 @@ func (u Update) Grows() bool {
 			if !c.Active {
 				return false
 			}
-		case CreateAccount, CreateUser, CreateRole, AddKey, AddToken, CreatePolicy:
+		case CreateAccount, CreateUser, CreateRole, AddKey, AddToken, CreatePolicy, CreateOIDCProvider:
 			adds = true
 		case TagUser:
 			adds = adds || len(c.Set) > 0
 		case TagRole:
 			adds = adds || len(c.Set) > 0
+		case UpdateOIDCProvider: // replacing keys is not growth: it revokes the old ones, and consumers need the new ones
+			adds = adds || len(c.SetTags) > 0 || c.AddClientID != ""
 		case TagPolicy:
 			adds = adds || len(c.Set) > 0
 		}

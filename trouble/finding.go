@@ -89,6 +89,7 @@ const (
 	backupFailing
 	resourceRejected
 	policyMistake
+	trustsAnySubject
 	denyNotApplied
 	breakerOpen
 	subscriptionPaused
@@ -157,6 +158,7 @@ var kinds = [...]rule{
 	backupFailing:          {"backup-failing", Warning},
 	resourceRejected:       {"resource-rejected", Warning},
 	policyMistake:          {"policy-cannot-match", Warning},
+	trustsAnySubject:       {"role-trusts-any-subject", Warning},
 	denyNotApplied:         {"deny-not-applied", Warning},
 	breakerOpen:            {"circuit-breaker-open", Warning},
 	subscriptionPaused:     {"subscription-paused", Warning},

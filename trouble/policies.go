@@ -24,6 +24,7 @@ type review struct {
 	document           *policy.Document // parsed policy; nil allows nothing
 	mistakes           []string
 	mayDeny, mayPermit []string // how a legacy policy's behavior may change when it is set again
+	anySubject         []string // for a trust policy, the OIDC providers whose subjects it does not limit
 }
 
 // reviewOf returns the cached review of p, computing it if needed. It modifies the report, so only Examine may call it.
@@ -45,7 +46,7 @@ func (r *Report) review(p storedPolicy) *review {
 		parse, use.AccountActions = policy.ParseIdentity, policy.AccountRequests(r.facts.scope(), p.account)
 	}
 	document, _ := parse(p.text)
-	v := &review{document: document, mistakes: document.Warnings()}
+	v := &review{document: document, mistakes: document.Warnings(), anySubject: document.ProvidersOfAnySubject()}
 	if !p.legacy {
 		return v
 	}
@@ -115,6 +116,7 @@ func (r *Report) examineIdentityPolicies() {
 		r.examineStoredPolicy(Subject{PolicySubject, account, name}, storedPolicy{PolicySubject, account, p.Document, p.Legacy}, show)
 	}
 	for _, a := range state.Accounts() {
+		r.examineWebIdentityTrust(state, a.ID)
 		for _, p := range state.Policies(a.ID) {
 			examine(a.ID, p.Name, p, func(sh shell) string { return sh.on("policy", "show", p.Name) })
 		}

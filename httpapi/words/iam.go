@@ -29,7 +29,7 @@ var iamTexts = map[iam.Reason]string{
 	iam.ReasonPolicyExists:         "A policy called {0} already exists. Duplicate names are not allowed.",
 	iam.ReasonTokenExists:          "The token {0} already exists.",
 	iam.ReasonDefaultAccount:       "Cannot delete the account {0}, it is the cluster's default account.",
-	iam.ReasonAccountHasIdentities: "Cannot delete the account {0}, must delete its users, roles and policies first.",
+	iam.ReasonAccountHasIdentities: "Cannot delete the account {0}, must delete its users, roles, policies and OpenID Connect providers first.",
 	iam.ReasonAccountHasResources:  "Cannot delete the account {0}, must delete its queues, topics, event source mappings, alarms, event buses, rules, schedules and schedule groups first.",
 	iam.ReasonUserHasKeys:          "Cannot delete entity, must delete access keys first.",
 	iam.ReasonUserHasInline:        "Cannot delete entity, must delete policies first.",
@@ -50,5 +50,7 @@ var iamTexts = map[iam.Reason]string{
 	iam.ReasonRoleExists:           "Role with name {0} already exists.",
 	iam.ReasonRoleInlineTooLarge:   "Maximum policy size of {0} bytes exceeded for role {1}",
 	iam.ReasonBadMaxSession:        "The specified value '{0}' for maxSessionDuration is invalid. It must be from {1} to {2} seconds.",
+	iam.ReasonNoSuchOIDCProvider:   "The OpenID Connect provider {0} cannot be found.",
+	iam.ReasonOIDCProviderExists:   "Provider with url https://{0} already exists.",
 	iam.ReasonRepeatedTag:          "Duplicate tag keys found. Please note that Tag keys are case insensitive.",
 }

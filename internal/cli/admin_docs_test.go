@@ -72,6 +72,7 @@ var adminBodies = []any{
 	admin.MemberRequest{},
 	admin.MessagePage{},
 	admin.NewUser{},
+	admin.OIDCProvider{},
 	admin.Origins{},
 	admin.ParkedPage{},
 	admin.Policy{},

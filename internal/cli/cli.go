@@ -42,6 +42,7 @@ type grammar struct {
 	User       iamcmd.UserCommand         `cmd:"" help:"Manage the users of an account."`
 	Key        iamcmd.KeyCommand          `cmd:"" help:"Manage access keys."`
 	Policy     iamcmd.PolicyCommand       `cmd:"" help:"Manage and test the policies that authorize users."`
+	OIDC       iamcmd.OIDCCommand         `cmd:"" name:"oidc" help:"List OpenID Connect providers, and store their public keys."`
 	Token      iamcmd.TokenCommand        `cmd:"" help:"Manage bearer tokens for the admin port."`
 	Identities iamcmd.IdentitiesCommand   `cmd:"" help:"Apply or export a file of accounts, users, keys and policies."`
 	Member     clustercmd.MemberCommand   `cmd:"" help:"List, add, remove, replace or move cluster members."`

@@ -1,0 +1,21 @@
+package cluster
+
+import (
+	"context"
+
+	"holdfast.internal/delivery"
+	"holdfast.internal/iam"
+	"holdfast.internal/internal/cluster/oidc"
+)
+
+// IssuerKeys returns the keys with which to verify a token of an OIDC provider: its stored keys, or else those that this
+// node discovers. Other callers may wait for a discovery that this call starts, so ctx must outlive the request.
+func (n *Node) IssuerKeys(ctx context.Context, p *iam.OIDCProvider, t *oidc.Token) ([]iam.OIDCKey, error) {
+	return n.issuerKeys.Keys(ctx, oidc.Source{Fetch: n.fetch, Elapsed: n.config.Elapsed, Logger: n.config.Logger}, p, t)
+}
+
+// fetch gets a document under the current delivery settings.
+func (n *Node) fetch(ctx context.Context, address string, limit int) ([]byte, delivery.Result) {
+	_ = n.endpoints.Configure(delivery.Rules(n.machine.Settings().Delivery), n.site()) // Fetch reports the error
+	return n.endpoints.Fetch(ctx, address, limit)
+}

@@ -1,0 +1,126 @@
+package oidc
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+
+	"holdfast.internal/iam"
+)
+
+const (
+	retryAfter   = time.Minute // least time between two discoveries of one issuer
+	refreshAfter = time.Hour
+	keepFor      = 24 * time.Hour // while the issuer is down
+
+	maxIssuers = 500
+)
+
+var errBusy = &DiscoveryError{advice: "The node is retrieving the keys of too many issuers."}
+
+// Source is what a Cache needs from its node.
+type Source struct {
+	Fetch   Fetch
+	Elapsed func() time.Duration // a monotonic clock
+	Logger  *slog.Logger
+}
+
+// Cache holds the keys that a node has discovered. These depend only on the issuer's URL, so all accounts share them.
+// Stored keys belong to one account, and never enter the cache. The zero value is empty and safe for concurrent use.
+type Cache struct {
+	mu      sync.Mutex
+	issuers map[string]*issuer // by URL, without a trailing slash
+}
+
+type issuer struct {
+	account string // the first account that needed it
+	keys    []iam.OIDCKey
+	err     *DiscoveryError // of the last discovery
+	running chan struct{}   // closed when the current discovery ends; nil if there is none
+
+	retryAt, refreshAt, dropAt, usedAt time.Duration
+}
+
+// Keys returns the keys with which to verify a token of provider p. It waits for a discovery only if the token names an
+// unknown key, or if the keys are due for a refresh and the issuer is not known to be down.
+func (c *Cache) Keys(ctx context.Context, from Source, p *iam.OIDCProvider, t *Token) ([]iam.OIDCKey, error) {
+	if len(p.Keys) > 0 {
+		return p.Keys, nil
+	}
+	url, now := "https://"+strings.TrimSuffix(p.Name, "/"), from.Elapsed()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.entry(url, p.Account, now)
+	if e == nil {
+		return nil, errBusy
+	}
+	if e.usedAt = now; now >= e.dropAt {
+		e.keys = nil
+	}
+	known := t.keyAmong(e.keys) != nil
+	if known && now < e.refreshAt {
+		return e.keys, nil
+	}
+	if e.running == nil && now >= e.retryAt {
+		e.running = make(chan struct{})
+		go c.refresh(ctx, from, url, e)
+	}
+	if running := e.running; running != nil && (!known || e.err == nil) {
+		c.mu.Unlock()
+		<-running // ends with ctx, or after discoveryTimeout
+		c.mu.Lock()
+	}
+	if e.err != nil && t.keyAmong(e.keys) == nil {
+		return nil, e.err
+	}
+	return e.keys, nil
+}
+
+func (c *Cache) refresh(ctx context.Context, from Source, url string, e *issuer) {
+	keys, err := discover(ctx, from.Fetch, url)
+	if err != nil {
+		from.Logger.Warn("cannot retrieve the keys of an OIDC provider", "issuer", url, "cause", err.detail)
+	} else if len(keys) == 0 {
+		from.Logger.Warn("an OIDC provider publishes no usable RSA or ECDSA key", "issuer", url)
+	}
+	now := from.Elapsed()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err == nil {
+		e.keys, e.refreshAt, e.dropAt = keys, now+refreshAfter, now+keepFor
+	}
+	close(e.running)
+	e.err, e.running, e.retryAt = err, nil, now+retryAfter
+}
+
+// entry finds or adds an issuer. It returns nil if there is no room.
+func (c *Cache) entry(url, account string, now time.Duration) *issuer {
+	if c.issuers == nil {
+		c.issuers = map[string]*issuer{}
+	}
+	if c.issuers[url] == nil && (len(c.issuers) < maxIssuers || c.evict()) {
+		c.issuers[url] = &issuer{account: account, retryAt: now}
+	}
+	return c.issuers[url]
+}
+
+// evict removes the least recently used idle issuer of the account that has the most, so that one account cannot
+// displace the keys of the others.
+func (c *Cache) evict() bool {
+	held := map[string]int{}
+	for _, e := range c.issuers {
+		held[e.account]++
+	}
+	var url string
+	var victim *issuer
+	for u, e := range c.issuers {
+		if e.running == nil && (victim == nil || held[e.account] > held[victim.account] ||
+			held[e.account] == held[victim.account] && e.usedAt < victim.usedAt) {
+			url, victim = u, e
+		}
+	}
+	delete(c.issuers, url)
+	return victim != nil
+}
