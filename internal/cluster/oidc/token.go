@@ -21,8 +21,7 @@ const (
 	// MaxToken is the size of the largest token, in bytes (STS API reference).
 	MaxToken = 20_000
 
-	// maxSubject exceeds the 255 bytes of OpenID Connect, because the subject of a Kubernetes service account can.
-	maxSubject = 512
+	maxSubject = 255 // OpenID Connect Core, section 2
 
 	// earlyUse is how long before its nbf a token is accepted, because a new token's issuer may have a faster clock.
 	earlyUse = time.Minute
@@ -36,7 +35,7 @@ var algorithms = []jose.SignatureAlgorithm{
 var (
 	ErrMalformed = errors.New("the token is not a signed JSON Web Token")
 	ErrAlgorithm = errors.New("the token must be signed with RSA or ECDSA, such as RS256 or ES256")
-	ErrClaims    = errors.New("the token needs an iss that begins with https://, an exp, and a sub of 1 to 512 bytes without control characters")
+	ErrClaims    = errors.New("the token needs an iss that begins with https://, an exp, and a sub of 1 to 255 bytes without control characters")
 	ErrSignature = errors.New("the token is not signed by an OpenID Connect provider that is registered in the role's account")
 	ErrExpired   = errors.New("the token has expired")
 	ErrEarly     = errors.New("the token is not valid yet; compare the clocks of the issuer and the cluster")

@@ -81,6 +81,9 @@ type Action struct {
 	Data   bool // the audit log records the action as a data event
 	// ReadOnly actions may run twice, and their results are not audited. Implied for Get*, List* and Check*.
 	ReadOnly bool
+	// OwnCredential actions are unsigned, and verify a credential in their parameters. As with a signature, a valid one
+	// passes even while other requests from the client's address are throttled. See Request.RejectCredential.
+	OwnCredential bool
 
 	permission string // the action's name in policies
 }

@@ -45,7 +45,7 @@ func (r *Request) countDenial() error {
 // checkDenials throttles an unsigned request, before any policy is evaluated for it, if its
 // client's address has used up its denials.
 func (r *Request) checkDenials() error {
-	if s := r.server; r.unauthenticated() && s.denials.isEmpty(r.addressBucket(), deniedRate, s.config.Now()) {
+	if s := r.server; r.unauthenticated() && !r.Action.OwnCredential && s.denials.isEmpty(r.addressBucket(), deniedRate, s.config.Now()) {
 		return errDeniedRate
 	}
 	return nil

@@ -21,12 +21,13 @@ func IAM() *awsapi.Service {
 	}
 	s := newService("iam", iamapi.Version, iamapi.Namespace, actions)
 	s.Code, s.Message = shapeOf, errorMessage
-	s.AuditParameters, s.AuditResults = auditParameters, []string{"Arn", "AccessKeyId", "VersionId"}
+	s.AuditParameters, s.AuditResults = auditParameters, []string{"Arn", "AccessKeyId", "VersionId", "OpenIDConnectProviderArn"}
 	return s
 }
 
 func auditParameters(p awsapi.Parameters) {
 	p.Texts("UserName", "NewUserName", "Path", "NewPath", "Status", "PolicyName", "PolicyArn", "PolicyDocument", "VersionId")
+	p.Texts("OpenIDConnectProviderArn", "ClientID")
 	p.KeyID("AccessKeyId")
 }
 

@@ -48,6 +48,7 @@ func matchQuery(r *request, m awsapi.Match) awsapi.Match {
 
 func auditCollections(_ *request, p awsapi.Parameters, _ string) []audit.Resource {
 	p.Map("tags", wire.Map{Query: "Tags", Entry: "member", Key: "Key", Value: "Value"})
+	p.List("clientIDList", wire.List{Query: "ClientIDList", Member: "member"})
 	p.List("tagKeys", wire.List{Query: "TagKeys", Member: "member"})
 	return nil
 }

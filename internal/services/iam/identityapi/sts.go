@@ -11,17 +11,19 @@ import (
 func STS() *awsapi.Service {
 	s := newService("sts", "2011-06-15", "https://sts.amazonaws.com/doc/2011-06-15/", []awsapi.Action{
 		{Name: "AssumeRole", Run: assumeRole, Rule: awsapi.OnNothing, Output: true},
+		{Name: "AssumeRoleWithWebIdentity", Run: assumeRoleWithWebIdentity, Rule: anyone, Output: true, OwnCredential: true},
 		{Name: "GetCallerIdentity", Run: getCallerIdentity, Rule: awsapi.OnNothing, Output: true},
 	})
 	s.Code, s.Message, s.ConditionKey = shapeOf, errorMessage, sessionConditionKey
 	s.AuditResources, s.AuditResults = auditSessionRequest, []string{"AccessKeyId", "Expiration", "AssumedRoleId", "Arn"}
+	s.AuditResults = append(s.AuditResults, "SubjectFromWebIdentityToken", "Provider", "Audience")
 	return s
 }
 
 // auditSessionRequest logs the parameters of a request for a session, and returns its role.
 func auditSessionRequest(_ *request, p awsapi.Parameters, _ string) []audit.Resource {
 	p.Numbers("DurationSeconds")
-	p.Hidden("ExternalId")
+	p.Hidden("ExternalId", "WebIdentityToken")
 	if rolesession.IsName(p.Text("RoleSessionName")) { // an invalid value could be a misplaced token
 		p.Texts("RoleSessionName")
 	}

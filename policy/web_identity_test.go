@@ -1,0 +1,44 @@
+package policy
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestWhichWebIdentitiesARoleAdmits(t *testing.T) {
+	const provider = "arn:aws:iam::111111111111:oidc-provider/k8s.test:6443/Id/"
+	expand := strings.NewReplacer(
+		"ALLOW", `"Effect":"Allow","Action":"sts:AssumeRoleWithWebIdentity"`, "DENY", `"Effect":"Deny","Action":"sts:*"`,
+		"NAMED", `"Principal":{"Federated":"`+provider+`"}`, "ARN", strings.TrimSuffix(provider, "/"), "HOST", "k8s.test:6443/Id")
+	for _, c := range []struct {
+		statements           string
+		admitted, anySubject bool
+	}{
+		{`{ALLOW,NAMED}`, true, true},
+		{`{ALLOW,"Principal":{"Federated":"ARN"},"Condition":{"StringEquals":{"HOST:sub":"ns:app"}}}`, true, false},
+		{`{ALLOW,NAMED,"Condition":{"StringLike":{"HOST/:sub":"ns:*"}}}`, true, false},
+		{`{ALLOW,NAMED,"Condition":{"StringLike":{"HOST:sub":["ns:app","*"]}}}`, true, true},
+		{`{ALLOW,NAMED,"Condition":{"StringNotEquals":{"HOST:sub":"ns:job"}}}`, true, true},
+		{`{ALLOW,NAMED,"Condition":{"Null":{"HOST:sub":"false"}}}`, true, true},
+		{`{ALLOW,NAMED,"Condition":{"StringEquals":{"HOST:aud":"second","aws:SourceIp":"192.0.2.1"}}}`, true, true},
+		{`{ALLOW,NAMED,"Condition":{"StringEquals":{"HOST:aud":"third"}}}`, false, true},
+		{`{ALLOW,NAMED,"Condition":{"StringEquals":{"HOST:sub":"ns:job"}}}`, false, false},
+		{`{ALLOW,NAMED,"Condition":{"StringEqualsIfExists":{"other.test:sub":"ns:job"}}}`, true, true},
+		{`{ALLOW,NAMED},{DENY,NAMED,"Condition":{"StringNotEquals":{"HOST:sub":"ns:app"}}}`, true, false},
+		{`{ALLOW,NAMED},{DENY,"Principal":"*","Condition":{"StringEquals":{"HOST:sub":"ns:app"}}}`, false, true},
+		{`{ALLOW,"Principal":"*"}`, false, false},
+		{`{ALLOW,"Principal":{"AWS":["*","111111111111"]}}`, false, false},
+		{`{"Effect":"Allow","Action":"sts:AssumeRole",NAMED}`, false, false},
+		{`{ALLOW,"Principal":{"Federated":["*","HOST","arn:aws:iam::222222222222:oidc-provider/HOST/"]}}`, false, true},
+	} {
+		trust, err := ParseTrust(`{"Version":"2012-10-17","Statement":[` + expand.Replace(c.statements) + `]}`)
+		if err != nil {
+			t.Fatalf("%s: %v", c.statements, err)
+		}
+		role := &Resource{Account: "111111111111", Policy: trust}
+		admitted := role.DecideWebIdentity(provider, "ns:app", []string{"first", "second"}, Context{{"aws:SourceIp", "192.0.2.1"}}).Allowed()
+		if anySubject := len(trust.ProvidersOfAnySubject()) > 0; admitted != c.admitted || anySubject != c.anySubject {
+			t.Errorf("%s: got admitted %v and any subject %v, want %v and %v", c.statements, admitted, anySubject, c.admitted, c.anySubject)
+		}
+	}
+}
