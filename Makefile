@@ -260,7 +260,7 @@ clients = PATH=$$(packaging/tools node python3 | sed -n 's|\(/conda/.*\)/.*|\1:|
 ## test-consumers: test queue controls, event source mappings, buses, schedules and CloudWatch with real clients (needs Linux)
 test-consumers: build
 	@$(call fetch,$(clients) install_consumers > /dev/null)
-	$(timed) $(clients) controls parking mappings buses functions cloudwatch-boto3 cloudwatch-go
+	$(timed) $(clients) controls parking mappings buses functions web-identity cloudwatch-boto3 cloudwatch-go
 
 ## test-opentofu: manage an event source mapping, alarms, buses and schedules with OpenTofu (needs Linux and micromamba)
 test-opentofu: build

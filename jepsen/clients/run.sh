@@ -11,7 +11,7 @@
 #                         cloudwatch-boto3 cloudwatch-go cloudwatch-javascript cloudwatch-java, each also with -query
 #                         cloudwatch-rules buses-javascript buses-java
 #   run.sh controls       the tests in consumers/, which need Linux: controls parking mappings buses functions
-#                         mappings-opentofu
+#                         web-identity mappings-opentofu
 #   run.sh terraform      builds Terraform and its provider first (ten minutes of processor time)
 #   HOLDFAST_TERRAFORM=FOLDER run.sh terraform    with the terraform and terraform-provider-aws of the folder
 #   run.sh opentofu       users, keys and policies; OpenTofu and its provider come from conda-forge
@@ -279,6 +279,11 @@ install_consumers() {
 controls() (
 	serve_consumers
 	unittest test_controls
+)
+
+web-identity() (
+	serve_consumers
+	unittest test_web_identity
 )
 
 parking() (

@@ -13,13 +13,13 @@ import (
 	"holdfast.internal/iam"
 )
 
-// Limits of a key set. The upper bound on RSA keys bounds the cost of rejecting a forged token.
+// Limits of a key set. The upper bound on RSA keys, which go-jose has too, bounds the cost of rejecting a forged token.
 const (
 	maxKeys    = 100
 	maxKeyID   = 256
 	maxKeySet  = 64 << 10 // bytes in the usable keys, without their certificates
 	minRSABits = 2048
-	maxRSABits = 8192
+	maxRSABits = 4096
 )
 
 var (
