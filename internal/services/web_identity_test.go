@@ -19,6 +19,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/cluster/oidc"
 	"holdfast.internal/internal/services"
@@ -190,7 +191,7 @@ func TestBadWebIdentityTokensAreRejected(t *testing.T) {
 	m.match("stored key", m.assume(otherWebRole, forged), admitted)
 	m.match("stored key of another account", m.assume(webRole, forged), unsigned)
 
-	testenv.Must(t, m.audit.Close())
+	testenv.Must(t, m.audit.Close(t.Context()))
 	if trail := m.trail.String(); !strings.Contains(trail, `"subjectFromWebIdentityToken":"`+testissuer.Subject) || strings.Contains(trail, "eyJ") {
 		t.Errorf("got the audit log %s, want the subject and no token", trail)
 	}
@@ -201,16 +202,22 @@ func TestJunkTokensAreThrottledWithoutLockingOutValidOnes(t *testing.T) {
 	issuer := testissuer.Serve(t, key)
 	m.trustCA(issuer)
 	m.register(issuer.URL)
-	valid, began, throttled := key.Token(issuer.URL, time.Now(), nil, nil), time.Now(), 0
-	for i := 0; throttled < 20; i++ {
-		junk := key.Token(issuer.URL, time.Now(), testissuer.Members{"kid": fmt.Sprint("unknown", i)}, nil)
-		if got := m.assume(webRole, junk); strings.Contains(got, "Throttling") {
-			throttled++
-			m.match("valid token from the same address", m.assume(webRole, valid), "^200 ")
-		} else if i > 10_000 || !strings.Contains(got, "InvalidIdentityToken") {
+	began, port := time.Now(), listen(t)
+	api, err := services.All().NewAPI(m.node, httpapi.Config{Now: func() time.Time { return began }}) // the rate limit never recovers
+	testenv.Must(t, err)
+	t.Cleanup(api.Abort)
+	go api.Serve(port)
+	m.api = "http://" + port.Addr().String()
+	junk := func(i int) string {
+		return m.assume(webRole, key.Token(issuer.URL, began, testissuer.Members{"kid": fmt.Sprint("unknown", i)}, nil))
+	}
+	for i := range 1_000 {
+		if got := junk(i); !strings.Contains(got, "InvalidIdentityToken") {
 			t.Fatalf("junk token %d: got %s", i, got)
 		}
 	}
+	m.match("more junk", junk(0), "^400 .*Throttling")
+	m.match("valid token from the same address", m.assume(webRole, key.Token(issuer.URL, began, nil, nil)), "^200 ")
 	if n := issuer.Fetches.Load(); n > 1+int64(time.Since(began)/time.Minute) {
 		t.Errorf("got %d fetches of the keys, want one a minute", n)
 	}
