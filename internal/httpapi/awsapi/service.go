@@ -84,6 +84,8 @@ type Action struct {
 	// OwnCredential actions are unsigned, and verify a credential in their parameters. As with a signature, a valid one
 	// passes even while other requests from the client's address are throttled. See Request.RejectCredential.
 	OwnCredential bool
+	// InProcess makes the action available through Server.Call although its service is NetworkOnly.
+	InProcess bool
 
 	permission string // the action's name in policies
 }
