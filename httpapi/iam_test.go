@@ -95,7 +95,7 @@ func TestCase56CallerIdentity(t *testing.T) {
 	w.root.call(stsQuery, "GetCallerIdentity").expect(t, 200, iamOfA+"root", "<UserId>"+accountA)
 	w.root.iam("GetUser", 200, iamOfA+"root")
 	w.nobody.call(stsQuery, "GetCallerIdentity").expect(t, 403, "MissingAuthenticationToken", "sts.amazonaws.com")
-	w.root.call(stsQuery, "AssumeRole").expect(t, 400, "InvalidAction", "sts.amazonaws.com")
+	w.root.call(stsQuery, "GetSessionToken").expect(t, 400, "InvalidAction", "sts.amazonaws.com")
 }
 
 func TestIAMNamedPolicy(t *testing.T) {

@@ -124,6 +124,7 @@ var (
 type actor struct {
 	w                    *world
 	key                  sigv4.Credentials
+	token                string              // session token
 	url, region, service string              // overrides; empty means the correct value
 	skew                 time.Duration       // offset of the client's clock
 	proxy                func(*http.Request) // modifies a request after it is signed
@@ -173,7 +174,7 @@ func (a actor) request(to api, action, body string) *http.Request {
 }
 
 func (a actor) credentials() aws.Credentials {
-	return aws.Credentials{AccessKeyID: a.key.ID, SecretAccessKey: a.key.Secret}
+	return aws.Credentials{AccessKeyID: a.key.ID, SecretAccessKey: a.key.Secret, SessionToken: a.token}
 }
 
 func (a actor) now() time.Time { return time.UnixMilli(int64(a.w.node.Now())).Add(a.skew) }

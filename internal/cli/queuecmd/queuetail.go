@@ -62,7 +62,7 @@ func (c *queueTail) print(out *cmdutil.Console, stream io.Reader) error {
 	if err := lines.Err(); err != nil {
 		return fmt.Errorf("read events: %w", err)
 	}
-	return errors.New("the node closed the event stream")
+	return errors.New("the node closed the event stream: it is stopping, or the credentials have expired or were revoked")
 }
 
 func (c *queueTail) printStep(w io.Writer, step *admin.Step) error {
