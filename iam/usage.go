@@ -4,9 +4,9 @@ import "holdfast.internal/internal/pure/usage"
 
 var (
 	kindUsers     = &usage.Kind{Name: "users", Class: usage.Definitions, Itemized: true}
-	kindRoles     = &usage.Kind{Name: "roles", Class: usage.Definitions, Itemized: true}
+	kindRoles     = &usage.Kind{Name: "roles", Class: usage.Definitions}
 	kindPolicies  = &usage.Kind{Name: "managed policies", Class: usage.Definitions, Itemized: true}
-	kindProviders = &usage.Kind{Name: "OIDC providers", Class: usage.Definitions, Itemized: true}
+	kindProviders = &usage.Kind{Name: "OIDC providers", Class: usage.Definitions}
 )
 
 // Estimated memory per object in bytes, excluding the contents of strings.

@@ -12,7 +12,7 @@ func (r *Report) examineWebIdentityTrust(state *iam.State, account string) {
 		return
 	}
 	for _, role := range state.Roles(account) {
-		for _, arn := range r.reviewOf(storedPolicy{text: role.Trust}).anySubject {
+		for _, arn := range r.reviewOf(storedPolicy{of: trustPolicy, text: role.Trust}).anySubject {
 			name, own := strings.CutPrefix(arn, r.facts.Partition.IAM(account, "oidc-provider/"))
 			if !own || state.OIDCProvider(account, name) == nil {
 				continue

@@ -284,3 +284,10 @@ func TestStoredOIDCKeysAreSetAndRemovedOnTheAdminPort(t *testing.T) {
 		n.Expect(list, `"stored_keys": ?\[\]`)
 	})
 }
+
+func TestPruningKeepsAnAccountWithOIDCProviders(t *testing.T) {
+	admintest.Run(t, func(n *admintest.Node) {
+		applyOn(n, iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherTenant}, iam.CreateOIDCProvider{Account: otherTenant, Provider: "issuer.test"}}})
+		n.Expect(`PUT /identities?prune=true {"accounts":[{"id":"`+n.Account+`"}]}`, "^200 ", otherTenant+" is kept")
+	})
+}
