@@ -81,4 +81,15 @@ var Actions = []Action{
 	{Name: "UpdateAssumeRolePolicy", run: updateAssumeRolePolicy, Since: rolesVersion},
 	{Name: "UpdateRole", run: updateRole, Output: true, Since: rolesVersion},
 	{Name: "UpdateRoleDescription", run: updateRoleDescription, Output: true, Since: rolesVersion},
+
+	{Name: "AddClientIDToOpenIDConnectProvider", run: addClientID, Since: rolesVersion},
+	{Name: "CreateOpenIDConnectProvider", run: createProvider, Output: true, Since: rolesVersion},
+	{Name: "DeleteOpenIDConnectProvider", run: deleteProvider, Since: rolesVersion},
+	{Name: "GetOpenIDConnectProvider", run: getProvider, Output: true, Since: rolesVersion},
+	{Name: "ListOpenIDConnectProviderTags", run: listProviderTags, Output: true, Since: rolesVersion},
+	{Name: "ListOpenIDConnectProviders", run: listProviders, Output: true, Since: rolesVersion},
+	{Name: "RemoveClientIDFromOpenIDConnectProvider", run: removeClientID, Since: rolesVersion},
+	{Name: "TagOpenIDConnectProvider", run: tagProvider, Since: rolesVersion},
+	{Name: "UntagOpenIDConnectProvider", run: untagProvider, Since: rolesVersion},
+	{Name: "UpdateOpenIDConnectProviderThumbprint", run: updateThumbprints, Since: rolesVersion},
 }

@@ -40,6 +40,8 @@ func (p *plan) prune(f *File, defaultAccount string) {
 		case named || old.ID == defaultAccount:
 		case len(p.state.Roles(old.ID)) > 0:
 			p.kept = append(p.kept, fmt.Sprintf("account %s is kept, because it has roles", old.ID))
+		case len(p.state.OIDCProviders(old.ID)) > 0:
+			p.kept = append(p.kept, fmt.Sprintf("account %s is kept, because it has OIDC providers", old.ID))
 		default:
 			p.add(iam.DeleteAccount{ID: old.ID}, "remove account %s", old.ID)
 		}
