@@ -5,8 +5,7 @@ import (
 	"net/http"
 )
 
-// invoke posts an event in the format of an asynchronous Lambda Invoke call. An accepted event counts as delivered,
-// even if the function then fails to process it.
+// invoke posts an event in the format of an asynchronous Lambda Invoke call.
 func (s *sender) invoke(ctx context.Context, r *Request) Result {
 	f := s.functions.find(r.Endpoint)
 	if f == nil {
@@ -16,7 +15,7 @@ func (s *sender) invoke(ctx context.Context, r *Request) Result {
 		}
 		return result
 	}
-	result, _ := s.functionPool.post(ctx, f.url, invocationHeader("Event", r.TraceID), r.Body, nil)
+	result := f.postEvent(ctx, s.functionPool, r)
 	if f.isBusy(result) {
 		result.Class, result.Detail = Retryable, "the runtime interface emulator is busy with another call"
 	}

@@ -42,8 +42,8 @@ func (f *function) readResponse(response *http.Response, eventSize int) InvokeRe
 		detail = "the response exceeds the limit of 6 MiB"
 	case size > 0 && encoding != "" && !strings.EqualFold(encoding, "identity"): // an encoded body could hide an error
 		detail = "the response has the unsupported Content-Encoding " + encoding
-	case response.Header["X-Amz-Function-Error"] != nil, body.isError(f.isEmulator()), emulatorTimeout.Match(body.head):
-		detail = "function error " + string(body.head[:min(len(body.head), 2*MaxDetail)])
+	case f.reportsError(response, &body):
+		detail = body.errorDetail()
 	case size > int64(len(body.head)):
 		return InvokeResult{Outcome: Succeeded, Response: body.reduced(), MisspelledKey: body.misspelledKey}
 	default:

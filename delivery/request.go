@@ -32,6 +32,9 @@ type Request struct {
 
 	UnknownIsPermanent bool // Function only: fail permanently if the function is not in Rules.Functions
 
+	TimeoutIsHandlerError bool    // Function only: a timeout after connecting has the cause HandlerFailed
+	ErrorResponse         *[]byte // Function only: if not nil, receives the beginning of a response that reports a handler error
+
 	Subject    string    // Mail only: defaults to AWS's subject line
 	SenderName string    // Mail only: the topic's DisplayName
 	Time       time.Time // Mail only: when the message was published

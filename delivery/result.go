@@ -44,6 +44,7 @@ const (
 	AddressRefused Cause = "address_refused"
 	BadEndpoint    Cause = "bad_endpoint"
 	NotConfigured  Cause = "not_configured" // unknown function, no SMTP relay, or invalid Rules
+	HandlerFailed  Cause = "handler_error"  // the function was reached, and its handler threw or timed out
 )
 
 // failure classifies an attempt that got no response.

@@ -53,6 +53,7 @@ func TestKindNumbers(t *testing.T) {
 		"65 DropJob", "66 PauseSubscription", "67 StartRedrive", "68 StopRedrive", "69 StartTargetRedrive",
 		"80 ReplayStep",
 		"81 PublishEvents", "82 DeliverToTargets", "83 PutTarget", "84 RemoveTarget", "85 DeleteInternalTopic", "86 RedriveStep",
+		"87 EndInvocation",
 		"95 Refound", "96 NoteLag", "97 ThrottledPulse", "98 ChangeFunctionURL",
 		"100 UpdateIdentities",
 		"128 Form", "129 SetSetting", "130 SetVersion",
@@ -174,6 +175,10 @@ func filledCommands() []Command {
 		sns.PublishEvents{Topic: filled[sns.TopicKey](), Events: []sns.EventEntry{{ID: filled[sns.MessageID](), TraceHeader: "trace"}}},
 		sns.DeliverToTargets{Topic: filled[sns.TopicKey](), Entries: []sns.TargetEntry{{Target: filledTarget(), Invalid: true}}},
 		sns.PutTarget{Topic: filled[sns.TopicKey](), Config: filledTarget(), Transient: true},
+		sns.EndInvocation{
+			Report: filled[sns.Report](), Event: filled[sns.MessageID](), Sender: filled[sns.FailureSender](),
+			Messages: []sns.FailureMessage{{Destination: "queue"}},
+		},
 		filled[sns.RemoveTarget](), filled[sns.DeleteInternalTopic](),
 		sns.RedriveStep{Subscription: filled[sns.SubscriptionKey](), Records: []sns.RedriveRecord{{Body: 7}}},
 		filledPublish(), filled[sns.CreateTopic](), filled[sns.DeleteTopic](), filled[sns.ListTopics](),

@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/raftfsm/loss"
+	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -75,6 +76,7 @@ type Machine struct {
 	resources   sync.Map // ResourceKey to *Resource; caches existing resources; written only under mu
 	signatures  signatures
 	permissions permissions // used only by apply
+	roles       servicerole.Cache
 
 	mu    sync.RWMutex
 	state state

@@ -37,5 +37,9 @@ func (m *Machine) topicMomentFor(index uint64, c sns.Command) sns.Moment {
 	if create, ok := c.(sns.CreateTopic); ok {
 		at.MaxTopics = m.quotas(create.Topic.Account).Topics
 	}
+	if end, ok := c.(sns.EndInvocation); ok {
+		o := failureOutlet{outlet{m, index}, end.Event}
+		at.Outlet, at.Failures = o, o
+	}
 	return at
 }

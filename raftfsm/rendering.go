@@ -117,6 +117,8 @@ func (m *Machine) render(s *Settings, number uint64, c sqs.Copy, record []byte) 
 	text := stored.Message.TextFor(protocolOf(c))
 	if c.Note != "" {
 		text, stored.Message.Attributes = deadLetterText(text), sns.NoteAttributes(c.Note)
+	} else if isFromFunction(&stored.Message) {
+		text = deadLetterText(text)
 	}
 	if isRaw(c, &stored.Message) {
 		if c.Shape&replayedMark != 0 {

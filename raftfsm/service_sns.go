@@ -57,6 +57,7 @@ var SNS = &fsm.Service{
 		fsm.KindOf(85, "DeleteInternalTopic", deleteInternalTopicFields).Since(5),
 		fsm.KindOf(86, "RedriveStep", redriveStepFields).Since(5),
 		fsm.KindOf(69, "StartTargetRedrive", startTargetRedriveFields).Since(6),
+		fsm.KindOf(87, "EndInvocation", endInvocationFields).Since(6),
 	},
 	Results: []fsm.Kind{
 		fsm.KindOf(20, "PublishBatchResult", publishBatchResultFields),
@@ -96,6 +97,8 @@ func describeTopicCommand(c any) fsm.CommandInfo {
 		info.Grows, info.Bodies = true, len(c.Entries)
 	case sns.RedriveStep:
 		info.Grows, info.Bodies = true, len(c.Records)
+	case sns.EndInvocation:
+		info.Grows, info.Accepted, info.Bodies = len(c.Messages) > 0, true, len(c.Messages)
 	case sns.ReplayStep:
 		info.Grows = true
 	case sns.Subscribe, sns.TagResource, sns.PutTarget:
@@ -142,6 +145,10 @@ func (s topicState) Apply(e fsm.Entry, command any, bodies [][]byte) (any, error
 	case sns.RedriveStep:
 		for i := range command.Records {
 			command.Records[i].Data = bodies[i]
+		}
+	case sns.EndInvocation:
+		for i := range command.Messages {
+			command.Messages[i].Content = bodies[i]
 		}
 	case sns.DeleteTopic, sns.CreateTopic, sns.SetTopicAttributes, sns.ReplaceTopicPolicy, sns.TagResource, sns.UntagResource:
 		e.Invalidate(topicID(c.Target()))

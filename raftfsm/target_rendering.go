@@ -17,6 +17,9 @@ func senderOf(m *sns.Message) string {
 	if service, _, ok := target.ParseTopicName(m.TopicARN); ok {
 		return targetSenderIDs[service]
 	}
+	if isFromFunction(m) {
+		return functionSenderID
+	}
 	return snsSenderID
 }
 

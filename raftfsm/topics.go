@@ -19,6 +19,7 @@ func (m *Machine) topicMoment(index uint64) sns.Moment {
 		Excess:      storageQuotas{m},
 		Owner:       topicOwners{m},
 		Version:     m.state.settings.Version,
+		Minute:      m.state.settings.Minute,
 	}
 }
 

@@ -82,10 +82,9 @@ func (s *State) Concerned(c Command) TopicKey {
 	if confirm, ok := c.(ConfirmSubscription); ok {
 		return s.tokens[confirm.Token].topic
 	}
-	if _, ok := c.(ReportAttempts); ok {
-		return s.working
-	}
 	switch c.(type) { //nolint:gochecksumtype // other commands publish nothing nested
+	case ReportAttempts, EndInvocation:
+		return s.working
 	case PublishEvents, DeliverToTargets, RedriveStep:
 		return cmp.Or(s.working, c.Target())
 	}

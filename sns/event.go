@@ -6,7 +6,7 @@ type Event struct {
 	Topic         TopicKey
 	Subscription  SubscriptionID
 	Outcome       Outcome         // why the copy did not reach its endpoint
-	DeadLettering Outcome         // for DeliveryFailed, why the dead-letter queue rejected the copy; 0 if there is no such queue
+	DeadLettering Outcome         // why a dead-letter queue or a function's failure destination rejected the copy; else 0
 	Jobs          int             // number dropped, for JobsDropped, TopicDamaged and BusMissing
 	Status        *DeliveryStatus // set for StatusLogged, which uses no other field
 	SourceARN     string          // ARN of the rule or schedule, if a delivery to its target failed, was deduplicated or was dropped
@@ -39,6 +39,8 @@ const (
 	ReplaySkipped
 	// BusMissing means that events were dropped because their bus does not exist. Jobs counts them.
 	BusMissing
+	// FailureSent means that an event went to a failure destination of the function that did not process it.
+	FailureSent
 )
 
 // sourceARN returns the value for Event.SourceARN, which is empty unless the subscription is a target.

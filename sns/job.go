@@ -19,6 +19,8 @@ type Job struct {
 	Status    uint16 // status code of the last response; 0 if there was none
 	Kind      JobKind
 	Shape     Shape // raw or enveloped, as the subscription specified when the job was created
+
+	HandlerErrors uint8 // number of failed attempts in which a function's handler threw or timed out
 }
 
 // JobKind is the type of message that a pending delivery carries.

@@ -29,6 +29,9 @@ const (
 	Retryable         // a server-side error
 	Permanent         // a client-side error
 	Overdue           // not attempted: waited too long behind an open circuit breaker, or reached its Expiry
+
+	HandlerError // a function was reached, and its handler threw or timed out
+	Postponed    // not attempted: an EndInvocation must be tried again
 )
 
 // Target implements Command.
@@ -58,9 +61,9 @@ func (c ReportAttempts) apply(s *State, at Moment) (Result, *Error) {
 // dead-lettering. All retries are decided here, in the state machine, so their schedule survives a failover.
 //
 // The delivery worker only reports a verdict for each attempt. A retryable failure makes the job due again after the
-// next delay of its RetrySchedule, which Outbox.Policy selects. Any other failure, or the end of the schedule, passes
-// the job to failPermanently. A success of any attempt completes the delivery. Other verdicts count only for the
-// current attempt, so a repeated report cannot use up a retry.
+// next delay of its RetrySchedule, which Outbox.Policy selects. Handler errors have their own schedule. Any other
+// failure, or the end of the schedule, passes the job to failPermanently. A success of any attempt completes the
+// delivery. Other verdicts count only for the current attempt, so a repeated report cannot use up a retry.
 func (s *State) settle(at *Moment, r *Report) (steps int) {
 	o := s.Outbox(r.Subscription)
 	if o == nil {
@@ -68,6 +71,10 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 	}
 	j, ok := o.job(r.Job)
 	if !ok || r.Verdict != Succeeded && r.Attempt != j.Attempts {
+		return 0
+	}
+	if (r.Verdict == HandlerError || r.Verdict == Postponed) && at.Version >= handlerErrorsVersion {
+		s.delayInvocation(at, o, j, r)
 		return 0
 	}
 	if r.Verdict != Overdue {
@@ -83,7 +90,7 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 		o.policy = o.Policy(cmp.Or(o.policy, s.policy), at.Rules.HTTPPolicy)
 		s.policy = o.policy
 		j.Attempts, j.Status = j.Attempts+1, r.Status
-		if delay, ok := o.policy.Retries.delay(int(j.Attempts)); ok {
+		if delay, ok := o.policy.Retries.delay(int(j.Attempts) - int(j.HandlerErrors)); ok {
 			o.setDue(j, s.now.WindowEnd(jitter(delay, j)))
 			return 0
 		}

@@ -145,6 +145,9 @@ func jobsFields(f *fields.Walk, jobs *sorted.List[Job], lastJob uint64) *sorted.
 		j.Status = fields.UpTo(f, j.Status, math.MaxUint16)
 		j.Kind = JobKind(f.Byte(byte(j.Kind)))
 		j.Shape = Shape(f.Byte(byte(j.Shape)))
+		if f.Since(handlerErrorsVersion) {
+			j.HandlerErrors = f.Byte(j.HandlerErrors)
+		}
 		f.Check(j.Number > before.Number, "two jobs of one number")
 		f.Check(j.Kind.String() != "" && (j.Kind == Notification) == (j.Body != 0), "job that cannot be")
 		f.Check(j.Shape == Enveloped || j.Shape == Raw, "job without a shape")

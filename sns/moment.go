@@ -28,6 +28,9 @@ type Moment struct {
 	Excess      usage.Excess  // reports by how much Quotas are exceeded; nil: no quotas
 	Owner       target.Owner  // service that owns the internal topics; nil: no internal topics
 
+	Minute   time.Duration // unit of the delays after handler errors
+	Failures FailureOutlet // set only for EndInvocation
+
 	// Backpressure means that the cluster has no space for accepted work, so unfinished fan-outs must wait.
 	Backpressure bool
 }
@@ -134,7 +137,7 @@ func (o Outcome) String() string {
 	case TooManyJobs:
 		return "too many pending jobs"
 	}
-	return cmp.Or(targetOutcomes[o], "unknown")
+	return cmp.Or(targetOutcomes[o], invocationOutcomes[o], "unknown")
 }
 
 // Time is an instant on the cluster's replicated clock.

@@ -28,6 +28,10 @@ var dropRules = map[loss.Cause]struct {
 		deliveriesLost, TopicSubject,
 		"delivery failed permanently, and no dead-letter queue accepted them.",
 	},
+	loss.HandlerFailed: {
+		deliveriesLost, TopicSubject,
+		"a function's handler threw or timed out on every attempt, and no failure destination or dead-letter queue accepted them. Check the handler's log.",
+	},
 	loss.DamagedTopic: {deliveriesLost, TopicSubject, "they were pending when an internal error disabled the topic."},
 	loss.ReplaySkipped: {
 		replaySkipped, TopicSubject,
@@ -99,6 +103,10 @@ func latestDelivery(d *loss.Record, recipient, deadLetterSetting string) string 
 	}
 	text := " The most recent delivery was for " + recipient
 	switch {
+	case d.Cause == loss.HandlerFailed && d.Latest.DeadLettering == 0:
+		return fmt.Sprintf("%s. To keep failed events, set a %s, or give the function an OnFailure destination.", text, deadLetterSetting)
+	case d.Cause == loss.HandlerFailed:
+		return fmt.Sprintf("%s, and keeping it also failed (%v). Fix both causes.", text, d.Latest.DeadLettering)
 	case d.Cause != loss.Undeliverable:
 		return text + "."
 	case d.Latest.DeadLettering == 0:

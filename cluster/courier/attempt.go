@@ -26,6 +26,9 @@ type attempt struct {
 	contentType string
 	traced      bool // the request carries the message's trace header
 	render      func() (raftfsm.Rendered, error)
+
+	failures      *failurePolicy // nil unless the endpoint is a function
+	errorResponse []byte         // see delivery.Request.ErrorResponse
 }
 
 var verdicts = [...]sns.Verdict{delivery.Delivered: sns.Succeeded, delivery.Retryable: sns.Retryable, delivery.Permanent: sns.Permanent}
@@ -54,6 +57,9 @@ func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	if ctx.Err() != nil || !d.MayCall() {
 		return report
 	}
+	if d.endIfSpent(ctx, a, &message, &report) {
+		return report
+	}
 	result := d.Send(ctx, a.request(&message))
 	if ctx.Err() != nil {
 		return report
@@ -61,6 +67,9 @@ func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	report.Verdict, report.Status, report.Detail = verdicts[result.Class], uint16(result.Status), result.Detail
 	if result.Cause == delivery.AddressRefused {
 		d.refused.Add(1)
+	}
+	if result.Cause == delivery.HandlerFailed {
+		d.handlerFailed(ctx, a, &message, &report)
 	}
 	succeeded := report.Verdict == sns.Succeeded
 	if !succeeded {
@@ -102,6 +111,7 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 	switch a.Protocol {
 	case sns.Lambda:
 		r.Channel, r.UnknownIsPermanent = delivery.Function, a.SourceARN != ""
+		r.TimeoutIsHandlerError, r.ErrorResponse = a.failures.function != nil, &a.errorResponse
 	case sns.Email, sns.EmailJSON:
 		r.Channel, r.Subject, r.SenderName, r.Time = delivery.Mail, m.Subject, a.DisplayName, time.UnixMilli(int64(message.At))
 	default:

@@ -31,10 +31,10 @@ func (b *breaker) open(now sns.Time) bool {
 }
 
 // note records the verdict of an attempt. It ignores a permanent failure, which concerns one message and implies
-// nothing about the endpoint's health.
+// nothing about the endpoint's health. A handler error shows that the endpoint is reachable.
 func (b *breaker) note(now sns.Time, v sns.Verdict) {
 	switch {
-	case v == sns.Succeeded:
+	case v == sns.Succeeded, v == sns.HandlerError:
 		*b = breaker{}
 	case v == sns.Retryable && b.failing():
 		b.failures, b.last = b.failures+1, now

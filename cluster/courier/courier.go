@@ -25,6 +25,8 @@ type Config struct {
 	FunctionSlots *semaphore.Keyed
 	// Propose proposes a command and returns once this node has applied it.
 	Propose func(context.Context, raftfsm.Command) (raftfsm.Outcome, error)
+	// ProposeWithBodies is like Propose, for a command that has bodies. It is needed only if functions are called.
+	ProposeWithBodies func(context.Context, raftfsm.Command, [][]byte) (raftfsm.Outcome, error)
 	// LogStatus is called for each attempt whose topic is configured to log its delivery status.
 	LogStatus func(*sns.DeliveryStatus)
 	Logger    *slog.Logger

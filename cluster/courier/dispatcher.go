@@ -238,6 +238,7 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 			l.noteWait(v.now, o)
 			a := &attempt{Call: o.Call(number), lane: l, line: from, releaseSlot: releaseSlot, contentType: l.policy.ContentType}
 			a.render, a.traced = v.Render(&a.Call), v.Settings().Version >= traceVersion
+			a.failures = failurePolicyOf(v.View, &a.Call)
 			l.throttle.spend()
 			d.take(l, number)
 			l.running++
@@ -267,7 +268,7 @@ func (d *dispatcher) finish(a *attempt, r sns.Report) {
 		d.release(r)
 		return
 	}
-	d.reports <- r
+	d.reports <- a.forStateVersion(r)
 	d.awaken()
 }
 

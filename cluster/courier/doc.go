@@ -14,6 +14,9 @@
 // One goroutine serves all these queues (dispatcher.go), so a waiting job costs neither a goroutine nor a timer. Each
 // attempt runs in its own goroutine (attempt.go), and one more batches the reports into commands (reporter.go).
 //
+// The exception to the state machine's authority is a function's event whose handler keeps failing. The worker ends it
+// (invocation.go), because only the worker can read the event to build the failure messages.
+//
 // # Invariants
 //
 //   - An attempt starts only while the leader lease is valid.

@@ -72,7 +72,7 @@ func denyContracts() map[string]denyContract {
 		"sns":        {subscriptionPaths(), []functionPath{{"subscription", (*denyNode).subscribeFunction, (*denyNode).publish}}},
 		"iam":        {},
 		"sts":        {},
-		"lambda":     {mappingPaths(), []functionPath{{"mapping", (*denyNode).createMapping, (*denyNode).send}, {"updated mapping", (*denyNode).moveMapping, (*denyNode).send}}},
+		"lambda":     {append(mappingPaths(), failureDestinationPaths()...), []functionPath{{"mapping", (*denyNode).createMapping, (*denyNode).send}, {"updated mapping", (*denyNode).moveMapping, (*denyNode).send}}},
 		"cloudwatch": {deliveries: alarmPaths()},
 		"logs":       {},
 		"events": {
@@ -260,6 +260,7 @@ type denyNode struct {
 	as        httpapi.Principal
 	calls     *atomic.Int64           // invocations of all Lambda functions
 	lastTrace *atomic.Pointer[string] // trace header of the latest asynchronous invocation
+	handler   *fakeHandler            // serves throwingFunction
 	machine   *raftfsm.Machine
 	response  string // latest response, which may report a denial in addition to the findings
 }
@@ -267,6 +268,7 @@ type denyNode struct {
 func runDenyNode(t *testing.T, name string, version uint32, test func(*denyNode)) {
 	t.Run(name, func(t *testing.T) {
 		n, all := &denyNode{as: httpapi.Principal{Account: account}, calls: new(atomic.Int64), lastTrace: new(atomic.Pointer[string])}, services.All()
+		n.handler = &fakeHandler{result: handlerError}
 		for _, s := range all {
 			for i, create := range s.Workers {
 				s.Workers[i] = func(node worker.Node) worker.Worker { return create(n.withFakeFunctions(node)) }
@@ -291,6 +293,9 @@ func runDenyNode(t *testing.T, name string, version uint32, test func(*denyNode)
 func (n *denyNode) withFakeFunctions(node worker.Node) worker.Node {
 	n.machine = node.Machine
 	node.CallEndpoint = func(_ context.Context, r delivery.Request) delivery.Result {
+		if r.Endpoint == throwingFunction {
+			return n.handler.call(r)
+		}
 		n.lastTrace.Store(&r.TraceID)
 		n.calls.Add(1)
 		return delivery.Result{Class: delivery.Delivered, Status: http.StatusOK}

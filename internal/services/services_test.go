@@ -68,9 +68,12 @@ func await(t *testing.T, what string, holds func() bool) {
 
 func startMember(t *testing.T, list services.List, c cluster.Config) *member {
 	t.Helper()
-	versionLimit := c.Seed.VersionLimit
+	versionLimit, minute := c.Seed.VersionLimit, c.Seed.Minute
 	c.Memory, c.DiskReserve, c.RequestTimeout, c.Seed = cmp.Or(c.Memory, 1<<40), 1, time.Minute, raftfsm.DefaultSettings()
 	c.Seed.Account, c.Seed.Access, c.Seed.VersionLimit = account, raftfsm.PoliciesEnforce, versionLimit
+	if minute != 0 {
+		c.Seed.TestMode, c.Seed.Minute = true, minute
+	}
 	node, err := list.StartNode(t.Context(), c)
 	testenv.Must(t, err)
 	t.Cleanup(func() { node.Close() })

@@ -46,11 +46,20 @@ func logUndelivered(log *slog.Logger, e sns.Event) {
 		log.Warn("a confirmation did not reach its endpoint", "reason", e.Outcome.String())
 	case sns.DeliveryRedriven:
 		log.Warn("messages were moved to the dead-letter queue of a subscription", "reason", e.Outcome.String())
+	case sns.FailureSent:
+		logFailureSent(log, e)
 	case sns.DeliveryFailed:
 		log.Error("messages for a subscription were lost: it has no dead-letter queue that accepts them",
 			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterFailure(e))
 	case sns.StatusLogged, sns.ReplaySkipped, sns.BusMissing: // statusLog, the replay worker and missingBuses log these
 	}
+}
+
+func logFailureSent(log *slog.Logger, e sns.Event) {
+	if e.DeadLettering != 0 {
+		log = log.With("other_destination", e.DeadLettering.String())
+	}
+	log.Warn("events were sent to the failure destination of a function", "reason", e.Outcome.String())
 }
 
 // deadLetterFailure returns the reason why a failed delivery was not moved to a dead-letter queue.

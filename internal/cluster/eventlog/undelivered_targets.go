@@ -41,6 +41,8 @@ func logUndeliveredTarget(log *slog.Logger, e sns.Event, service, name string) {
 		log.Warn("a target's FIFO queue dropped events as duplicates")
 	case sns.DeliveryRedriven:
 		log.Warn("events were moved to the dead-letter queue of a target", "reason", e.Outcome.String())
+	case sns.FailureSent:
+		logFailureSent(log, e)
 	case sns.DeliveryFailed:
 		log.Error("events for a target were lost: it has no dead-letter queue that accepts them",
 			"reason", e.Outcome.String(), "dead_letter_queue", deadLetterFailure(e))

@@ -15,6 +15,7 @@ func All() []worker.Factory { return []worker.Factory{newDeliveryWorker, newRepl
 func newDeliveryWorker(node worker.Node) worker.Worker {
 	return courier.New(courier.Config{
 		Machine: node.Machine, Now: node.Now, MayCall: node.MayAct, Send: node.CallEndpoint, FunctionSlots: node.FunctionSlots, Propose: node.Propose, Logger: node.Logger,
-		LogStatus: func(s *sns.DeliveryStatus) { eventlog.WriteDeliveryStatus(node.Logger, s) },
+		ProposeWithBodies: node.ProposeWithBodies,
+		LogStatus:         func(s *sns.DeliveryStatus) { eventlog.WriteDeliveryStatus(node.Logger, s) },
 	})
 }

@@ -3,7 +3,7 @@ package loss
 // Cause is why a message or a delivery was dropped. The numbers are stored, and never change.
 type Cause uint8
 
-// The causes. The first two concern queues, the last one accounts, and the others topics.
+// The causes. The first two concern queues, NoSuchBus accounts, and the others topics.
 const (
 	Expired       Cause = iota // the retention period ended
 	DamagedBody                // no member can read the body
@@ -14,6 +14,7 @@ const (
 	Unsubscribed               // the subscription or topic was deleted while the delivery was pending
 	SMSNotSent                 // Holdfast does not send SMS messages
 	NoSuchBus                  // PutEvents named an event bus that does not exist
+	HandlerFailed              // a function's handler kept failing, and no failure destination or dead-letter queue took the event
 
 	causeCount
 )
@@ -21,7 +22,7 @@ const (
 var causeNames = [causeCount]string{
 	Expired: "expired", DamagedBody: "damaged-body", Undeliverable: "undeliverable", DamagedTopic: "damaged-topic",
 	ReplaySkipped: "replay-skipped", Deduplicated: "deduplicated", Unsubscribed: "unsubscribed", SMSNotSent: "sms-not-sent",
-	NoSuchBus: "no-such-bus",
+	NoSuchBus: "no-such-bus", HandlerFailed: "handler-failed",
 }
 
 // String returns the name used in metrics and in GET /status.
@@ -29,7 +30,7 @@ func (c Cause) String() string { return causeNames[c] }
 
 // IsLoss reports whether the drop counts as a lost message. The other causes follow from a
 // request or a configuration, whose author may not have expected the drop.
-func (c Cause) IsLoss() bool { return c <= ReplaySkipped }
+func (c Cause) IsLoss() bool { return c <= ReplaySkipped || c == HandlerFailed }
 
 // Totals counts drops by cause.
 type Totals [causeCount]uint64

@@ -35,6 +35,9 @@ func (l *Ledger) AddTopicEvents(now sqs.Time, version uint32, events []sns.Event
 func dropsOf(e sns.Event) (cause Cause, count int) {
 	switch e.Kind {
 	case sns.DeliveryFailed:
+		if e.Outcome == sns.HandlerFailed {
+			return HandlerFailed, 1
+		}
 		return Undeliverable, 1
 	case sns.TopicDamaged:
 		return DamagedTopic, e.Jobs
@@ -48,7 +51,7 @@ func dropsOf(e sns.Event) (cause Cause, count int) {
 		return NoSuchBus, e.Jobs
 	case sns.TextLogged:
 		return SMSNotSent, 1
-	case sns.DeliveryRedriven, sns.ConfirmationFailed, sns.StatusLogged, sns.PublishWithheld: // these events drop no message
+	case sns.DeliveryRedriven, sns.FailureSent, sns.ConfirmationFailed, sns.StatusLogged, sns.PublishWithheld: // these events drop no message
 	}
 	return 0, 0
 }

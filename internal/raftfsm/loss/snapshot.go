@@ -9,7 +9,9 @@ import (
 // and so needs a new state version.
 func LedgerFields(f *fields.Walk, l Ledger) Ledger {
 	for c := range l.totals {
-		l.totals[c] = f.U64(l.totals[c])
+		if Cause(c) != HandlerFailed || f.Since(handlerVersion) {
+			l.totals[c] = f.U64(l.totals[c])
+		}
 	}
 	l.prunedAt = fields.Time(f, l.prunedAt)
 	records := fields.List(f, l.sorted(), maxRecords, recordFields)

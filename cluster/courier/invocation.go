@@ -1,0 +1,147 @@
+package courier
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/function"
+	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+)
+
+// maxHandlerRetries is how often Lambda retries an event after a handler error, unless MaximumRetryAttempts is lower.
+const maxHandlerRetries = 2
+
+// The values of an invocation record's condition.
+const (
+	retriesExhausted = "RetriesExhausted"
+	eventAgeExceeded = "EventAgeExceeded"
+)
+
+// failurePolicy decides when to give up on one pending delivery to a function, and where the event then goes.
+type failurePolicy struct {
+	function *function.Function // nil unless the function was created
+	scope    arns.Scope
+	minute   time.Duration
+	legacy   bool // the state version has no commands for handler errors
+	retries  int
+	expiry   sns.Time // when the event exceeds the function's maximum age
+	// targetExpiry is when the dispatcher reports the delivery as overdue, which bypasses the failure destinations.
+	targetExpiry sns.Time
+}
+
+// failurePolicyOf returns the policy that applies now, or nil if the call is not to a function.
+func failurePolicyOf(v raftfsm.View, c *sns.Call) *failurePolicy {
+	if c.Protocol != sns.Lambda {
+		return nil
+	}
+	settings := v.Settings()
+	key, _ := splitFunctionARN(c.Endpoint)
+	p := &failurePolicy{
+		function: function.All(v).Find(key),
+		scope:    settings.ARNs(), minute: settings.Minute, legacy: settings.Version < function.Version,
+		retries: maxHandlerRetries, expiry: clustertime.Never, targetExpiry: clustertime.Never,
+	}
+	since := c.CreatedAt
+	if o := v.Topics().Outbox(c.Subscription); o != nil {
+		since, p.targetExpiry = max(since, o.ResumedAt()), o.Expiry(c.Job)
+	}
+	if p.function != nil && p.function.EventInvoke != nil {
+		if retries := p.function.EventInvoke.MaxRetries; retries != nil {
+			p.retries = min(p.retries, *retries)
+		}
+		if seconds := p.function.EventInvoke.MaxAgeSeconds; seconds != nil {
+			p.expiry = since.Add(time.Duration(*seconds) * time.Second)
+		}
+	}
+	return p
+}
+
+func splitFunctionARN(text string) (key function.Key, qualifier string) {
+	arn, _ := arns.Parse(text)
+	name, qualifier, _ := strings.Cut(strings.TrimPrefix(arn.Resource, "function:"), ":")
+	return function.Key{Account: arn.Account, Name: name}, qualifier
+}
+
+// condition returns why an event with that many handler errors must not be attempted at a time, or "" if it may be.
+func (p *failurePolicy) condition(handlerErrors int, at sns.Time) string {
+	switch {
+	case handlerErrors > p.retries:
+		return retriesExhausted
+	case at >= p.expiry, handlerErrors > 0 && at >= p.targetExpiry:
+		return eventAgeExceeded
+	}
+	return ""
+}
+
+// endIfSpent ends an invocation that must not be attempted again, and reports whether it is one.
+func (d *dispatcher) endIfSpent(ctx context.Context, a *attempt, message *raftfsm.Rendered, report *sns.Report) bool {
+	if a.failures == nil {
+		return false
+	}
+	f := failure{call: &a.Call, message: message, at: d.Now(), invocations: int(a.HandlerErrors)}
+	if f.condition = a.failures.condition(f.invocations, f.at); f.condition == "" {
+		return false
+	}
+	report.Verdict = sns.Postponed
+	d.end(ctx, a.failures, &f, report)
+	return true
+}
+
+// handlerFailed sets the verdict for a handler error, and ends the invocation if it will not be retried.
+func (d *dispatcher) handlerFailed(ctx context.Context, a *attempt, message *raftfsm.Rendered, report *sns.Report) {
+	report.Verdict = sns.HandlerError
+	// The function may have changed while its handler ran.
+	d.Machine.View(func(v raftfsm.View) { a.failures = failurePolicyOf(v, &a.Call) })
+	f := failure{
+		call: &a.Call, message: message, at: d.Now(), invocations: int(a.HandlerErrors) + 1,
+		detail: report.Detail, response: a.errorResponse,
+	}
+	retryAt := f.at.Add(time.Duration(f.invocations) * a.failures.minute)
+	if f.condition = a.failures.condition(f.invocations, retryAt); f.condition != "" && !a.failures.legacy {
+		d.end(ctx, a.failures, &f, report)
+	}
+}
+
+// end proposes the end of an invocation. If that fails or has no effect, the report reschedules the delivery, and
+// endIfSpent tries again. The attempt keeps its slot meanwhile, which bounds the memory of these commands.
+func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, report *sns.Report) {
+	c := sns.EndInvocation{Report: *report, Event: f.message.Message.ID}
+	var bodies [][]byte
+	add := func(destination string, m *sns.Message) {
+		var content []byte
+		if sns.Size(m.Text, m.Attributes) <= sns.MaxLargeMessageSize {
+			m.TraceHeader = f.message.Message.TraceHeader
+			content = sns.AppendMessage(nil, m)
+		}
+		c.Messages, bodies = append(c.Messages, sns.FailureMessage{Destination: destination}), append(bodies, content)
+	}
+	if fn := p.function; fn != nil {
+		c.Sender = sns.FailureSender{FunctionARN: fn.ARN(p.scope), RoleARN: fn.RoleARN}
+		if fn.EventInvoke != nil && fn.EventInvoke.OnFailure != "" {
+			add(fn.EventInvoke.OnFailure, f.record(c.Sender.FunctionARN))
+		}
+		if fn.DeadLetterARN != "" {
+			add(fn.DeadLetterARN, f.deadLetter())
+		}
+	}
+	if outcome, err := d.ProposeWithBodies(ctx, c, bodies); cmp.Or(err, outcome.Err) != nil {
+		d.Logger.Debug("cannot record the failure of an invocation", "err", cmp.Or(err, outcome.Err))
+	}
+}
+
+// forStateVersion replaces a verdict that the active state version lacks. The event then gets three attempts on the
+// schedule of other failures, and goes to the dead-letter queue of its subscription or target.
+func (a *attempt) forStateVersion(r sns.Report) sns.Report {
+	if r.Verdict == sns.HandlerError && a.failures.legacy {
+		r.Verdict = sns.Permanent
+		if a.Attempts < maxHandlerRetries {
+			r.Verdict = sns.Retryable
+		}
+	}
+	return r
+}

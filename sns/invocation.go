@@ -1,0 +1,216 @@
+package sns
+
+import (
+	"cmp"
+	"time"
+
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
+)
+
+// An invocation is a pending delivery to a function. After a handler error it is only rescheduled here. The leader
+// decides when to give up, because the failure messages contain the event, and apply cannot read stored records.
+
+// handlerErrorsVersion is the state version that introduced HandlerError, Postponed and EndInvocation.
+const handlerErrorsVersion = 6
+
+// Reasons why an invocation ends, and why a function's failure destination rejects it. The numeric values are persisted.
+const (
+	HandlerFailed Outcome = iota + 24
+	invocationExpired
+	failureDestinationGone
+	failureDestinationDenied
+	failureDestinationUnfit
+	failureTooLarge
+	failureLoop
+)
+
+var invocationOutcomes = map[Outcome]string{
+	HandlerFailed:            "the function's handler failed",
+	invocationExpired:        "the function's maximum event age was exceeded",
+	failureDestinationGone:   "the function's failure destination does not exist",
+	failureDestinationDenied: "the function's role may not send to its failure destination",
+	failureDestinationUnfit:  "the function's failure destination is FIFO or damaged",
+	failureTooLarge:          "the message exceeds the MaximumMessageSize of the function's failure destination",
+	failureLoop:              "the function's failure destination is the topic that the event came from",
+}
+
+// delayInvocation applies a report whose verdict is HandlerError or Postponed. As in Lambda, the first retry comes after one
+// minute, and the second after two.
+func (s *State) delayInvocation(at *Moment, o *Outbox, j Job, r *Report) {
+	minutes := uint8(1)
+	if r.Verdict == HandlerError {
+		j = o.noteHandlerError(s.now, j, r)
+		minutes = min(j.HandlerErrors, 2)
+	}
+	o.setDue(j, s.now.WindowEnd(time.Duration(minutes)*at.Minute))
+}
+
+// noteHandlerError counts a handler error, and returns the updated job. The function was reached, which ends a streak of
+// retryable failures.
+func (o *Outbox) noteHandlerError(now Time, j Job, r *Report) Job {
+	o.noteAttempt(now, j, r)
+	o.health.Failures, o.health.FailingSince = 0, 0
+	j.Attempts, j.HandlerErrors, j.Status = j.Attempts+1, j.HandlerErrors+1, r.Status
+	return j
+}
+
+// EndInvocation gives up on a pending delivery to a function, and sends it to the function's failure destinations. If
+// none accepts it, the delivery fails permanently like any other.
+//
+// The command does nothing if the report is stale, or if a destination topic has no capacity. So the caller always
+// passes the same report to ReportAttempts afterward, which reschedules the delivery if it is still pending.
+type EndInvocation struct {
+	Report   Report    // its verdict is HandlerError, or Postponed if the function was not called
+	Event    MessageID // lets a trace of the event follow the messages
+	Sender   FailureSender
+	Messages []FailureMessage
+}
+
+// FailureSender is a function and its execution role.
+type FailureSender struct{ FunctionARN, RoleARN string }
+
+// FailureMessage is a message for one of a function's failure destinations.
+type FailureMessage struct {
+	Destination string // ARN of a queue or topic
+	// Content is the output of AppendMessage, or empty if no destination could hold it. It is carried separately from
+	// the command.
+	Content []byte
+}
+
+// FailureOutlet is how EndInvocation reaches policies and queues.
+type FailureOutlet interface {
+	// Allows reports whether a function may send to a queue or topic.
+	Allows(from FailureSender, to target.Destination) (allowed bool, steps int)
+	// Region returns the cluster's region.
+	Region() string
+	// MaxSize returns a queue's MaximumMessageSize, or false if the queue does not exist.
+	MaxSize(queue QueueARN) (size int, exists bool)
+	// Send puts a stored record into a queue, without an envelope and regardless of the queue's policy.
+	Send(queue QueueARN, body uint64, size int) Outcome
+}
+
+// Target implements Command.
+func (EndInvocation) Target() TopicKey { return TopicKey{} }
+
+func (c EndInvocation) apply(s *State, at Moment) (Result, *Error) {
+	s.working = c.Report.Subscription.Topic
+	if o := s.Outbox(c.Report.Subscription); o != nil {
+		if j, ok := o.job(c.Report.Job); ok && j.Attempts == c.Report.Attempt {
+			left, kept := s.publishSteps(o.topic)
+			s.endInvocation(&at, o, j, &c, &left)
+			s.left = left + kept
+		}
+	}
+	s.working = TopicKey{}
+	return Done{}, nil
+}
+
+func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, left *int) {
+	var routes []failureRoute
+	var rejection Outcome
+	for _, m := range c.Messages {
+		switch route, why := s.routeFailure(at, o.topic, c.Sender, m, left); {
+		case why != 0:
+			rejection = cmp.Or(rejection, why)
+		case route.topic != nil && s.cannotTakeAccepted(at, route.topic):
+			return
+		default:
+			routes = append(routes, route)
+		}
+	}
+	sent := false
+	for i := range routes {
+		routes[i].message.ID = deriveMessageID(at, o.id, j.Number*uint64(len(routes))+uint64(i))
+		if s.sendFailure(at, &routes[i], left) {
+			sent = true
+		} else {
+			rejection = cmp.Or(rejection, failureDestinationUnfit)
+		}
+	}
+	s.removeJob(o, j) // only now, so that a panic in a destination topic leaves the delivery pending
+	if c.Report.Verdict == HandlerError {
+		j = o.noteHandlerError(s.now, j, &c.Report)
+	}
+	why := HandlerFailed
+	if j.HandlerErrors == 0 {
+		why = invocationExpired
+	}
+	if sent {
+		s.countSentFailure(at, o, why)
+	} else {
+		spend(left, s.failPermanently(at, o, j, why))
+	}
+	outcome := &s.events[len(s.events)-1] // added by either branch
+	outcome.DeadLettering = cmp.Or(outcome.DeadLettering, rejection)
+	s.drainTarget(at, o.topic, o.id)
+}
+
+// failureRoute is a failure message with a destination that admits it.
+type failureRoute struct {
+	message Message
+	topic   *topic // nil if the destination is a queue
+	queue   QueueARN
+}
+
+// routeFailure returns the route of a failure message, or the reason why its destination rejects it. from is the topic
+// that delivered the event.
+func (s *State) routeFailure(at *Moment, from *topic, sender FailureSender, m FailureMessage, left *int) (r failureRoute, why Outcome) {
+	to := target.ParseDestination(m.Destination)
+	if to.Kind != target.Queue && to.Kind != target.Topic || to.Region != at.Failures.Region() {
+		return r, failureDestinationGone
+	}
+	allowed, steps := at.Failures.Allows(sender, to)
+	spend(left, 1+steps+len(m.Content)/bytesPerStep)
+	message, err := ParseMessage(m.Content)
+	r = failureRoute{message: message, queue: QueueARN{to.Region, to.Account, to.Name}}
+	var maxSize int
+	var exists bool
+	if to.Kind == target.Queue {
+		maxSize, exists = at.Failures.MaxSize(r.queue)
+		r.message.TopicARN = sender.FunctionARN // selects the SenderId
+	} else if r.topic = s.topics[TopicKey{to.Account, to.Name}]; r.topic != nil {
+		maxSize, exists = int(r.topic.settings.maxSize), true
+		r.message.TopicARN = arns.Scope{Partition: at.Partition, Region: to.Region}.Topic(r.topic.key)
+	}
+	switch {
+	case !allowed: // first, so as not to reveal whether another account's resource exists
+		return r, failureDestinationDenied
+	case !exists:
+		return r, failureDestinationGone
+	case IsFIFO(to.Name), r.topic != nil && r.topic.damaged:
+		return r, failureDestinationUnfit
+	case r.topic == from: // longer cycles end at the size limit, because each message encloses the previous one
+		return r, failureLoop
+	case err != nil || Size(message.Text, message.Attributes) > maxSize:
+		return r, failureTooLarge
+	}
+	return r, 0
+}
+
+// sendFailure reports whether the destination took the message. Like a dead-letter queue, a queue takes it regardless
+// of storage quotas, because it replaces a pending delivery.
+func (s *State) sendFailure(at *Moment, r *failureRoute, left *int) bool {
+	size := Size(r.message.Text, r.message.Attributes)
+	if r.topic == nil {
+		return at.Failures.Send(r.queue, at.Outlet.Store(recordOf(at, &r.message, 0).record), size) == Delivered
+	}
+	f := recordOf(at, &r.message, r.topic.settings.version)
+	f.size, f.fromTarget = size, true
+	s.publishNested(at, r.topic, f, left)
+	return true
+}
+
+// countSentFailure counts a delivery that went to a failure destination as dead-lettered.
+func (s *State) countSentFailure(at *Moment, o *Outbox, why Outcome) {
+	t, sub := o.topic, o.subscription()
+	s.addEvent(Event{Kind: FailureSent, Topic: t.key, Subscription: o.id, Outcome: why, SourceARN: sub.sourceARN()})
+	if !t.isInternal() {
+		o.counters().Failed++
+		o.counters().Redriven++
+		return
+	}
+	t.counters.Failed++
+	t.counters.Redriven++
+	at.Owner.Finished(t.ref(sub), target.Result{Status: target.DeadLettered, Cause: uint8(why), Former: sub.callsFormerFunction()})
+}
