@@ -15,7 +15,8 @@ type targetState struct {
 	// transient means that the subscription exists only while it has pending deliveries, a pause, a running redrive or
 	// dead letters. It takes no part in fan-outs.
 	transient    bool
-	deadLettered bool // the transient target has dead letters, so it is kept for a redrive
+	deadLettered bool   // the transient target has dead letters, so it is kept for a redrive
+	formerRole   string // the RoleARN that the target had with its former function; see callsFormerFunction
 }
 
 // target returns the subscription's target state, or nil for a subscription of an SNS topic.
@@ -29,6 +30,15 @@ func (s *subscription) target() *targetState {
 // callsFormerFunction reports whether a target's pending deliveries still go to the function that was its destination
 // before an update.
 func (s *subscription) callsFormerFunction() bool { return s.endpoint != s.target().ARN }
+
+// invokingRole returns the role of a target's pending deliveries. Those to a former function keep the role that they
+// had, because the update was not authorized for that function.
+func (s *subscription) invokingRole() string {
+	if s.callsFormerFunction() {
+		return s.target().formerRole
+	}
+	return s.target().RoleARN
+}
 
 func byID(a, b *subscription) int { return slices.Compare(a.id[:], b.id[:]) }
 
@@ -65,11 +75,13 @@ func (s *State) keepTarget(t *topic, sub *subscription) {
 // updateTarget replaces a target's subscription. If the destination changes from a function to another kind, existing
 // pending deliveries still go to that function.
 func (s *State) updateTarget(t *topic, sub *subscription, state targetState) *subscription {
+	state.formerRole = ""
 	changed := newTarget(state)
 	changed.number = sub.number
 	if o := t.outbox(sub.id); o != nil && sub.protocol == Lambda && changed.protocol != Lambda {
 		if o.jobs.Len() > 0 {
 			changed.protocol, changed.endpoint = Lambda, sub.endpoint
+			changed.target().formerRole = sub.invokingRole()
 		} else {
 			o.paused, o.health = false, Health{}
 		}
@@ -197,6 +209,9 @@ func (w *topicWalk) target(sub *subscription) *subscription {
 	state.deadLettered = f.Bool(state.deadLettered)
 	number = fields.UpTo(f, number, maxNumber)
 	formerFunction = f.Text(formerFunction)
+	if formerFunction != "" && f.Since(target.RoleVersion) {
+		state.formerRole = f.Text(state.formerRole)
+	}
 	if !f.Reading {
 		return sub
 	}

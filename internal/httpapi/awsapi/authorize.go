@@ -3,6 +3,7 @@ package awsapi
 import (
 	"slices"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 )
@@ -15,6 +16,8 @@ type decision struct {
 	listKey    string // name of a service-specific multivalued condition key
 	listValues []string
 	entry      policy.Facts // condition keys of the batch entry that is being authorized
+
+	roles *iam.State // the identities in which PassRole looks; nil until its first lookup
 
 	allowed, denied bool // whether any check has allowed, or denied, an action
 	byToken         bool // authorized by the secret token in a link, without a policy check

@@ -22,6 +22,9 @@ const (
 	MaxAgeSeconds = 86_400
 )
 
+// RoleVersion is the state version from which a target can be bound to a role.
+const RoleVersion = 6
+
 // The services that own internal topics, by their fsm.Service.Name.
 const (
 	Events    = "events"
@@ -102,6 +105,8 @@ type Spec struct {
 	MaxAgeSeconds int32  // MaximumEventAgeInSeconds, with the default filled in
 	MaxRetries    int16  // MaximumRetryAttempts, with the default filled in
 	CheckPolicy   bool   // a queue's policy must allow each delivery, as for a rule's target without RoleArn
+	// RoleARN is the role that the target is bound to. It is empty if the request's RoleArn was absent or a placeholder.
+	RoleARN string
 	// HonorsDeny is Sender.HonorsDeny. It is set when a command is applied, so snapshots have it and commands do not.
 	HonorsDeny bool
 	Universal  Universal
@@ -112,6 +117,7 @@ type Spec struct {
 const (
 	checkPolicyFlag = 1 << iota
 	universalFlag
+	roleFlag
 )
 
 // SpecFields writes or reads a Spec, without HonorsDeny.
@@ -128,11 +134,18 @@ func SpecFields(f *fields.Walk, s Spec) Spec {
 	if s.Universal != (Universal{}) {
 		flags |= universalFlag
 	}
-	flags = fields.UpTo(f, flags, checkPolicyFlag|universalFlag)
+	if s.RoleARN != "" {
+		flags |= roleFlag
+	}
+	flags = fields.UpTo(f, flags, checkPolicyFlag|universalFlag|roleFlag)
 	s.CheckPolicy = flags&checkPolicyFlag != 0
 	if flags&universalFlag != 0 {
 		s.Universal = universalFields(f, s.Universal)
 		f.Check(s.Universal != Universal{}, "empty universal target")
+	}
+	if flags&roleFlag != 0 {
+		s.RoleARN = f.Text(s.RoleARN)
+		f.Check(s.RoleARN != "", "empty role of a target")
 	}
 	return s
 }

@@ -1,0 +1,56 @@
+package awsapi
+
+import (
+	"holdfast.internal/iam"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/policy"
+)
+
+// PassRole returns the role of the caller's account that roleARN names, or nil if there is none. If the role exists and
+// access is enforced, the caller must be allowed to pass it to the rule, schedule or function with the ARN resourceARN.
+//
+// The lookup is linearizable. All calls within one attempt at a request see the same roles, so an action and its Rule
+// agree even if the role is created or deleted between them.
+func (r *Request) PassRole(roleARN, resourceARN string) (*iam.Role, error) {
+	role, err := r.findRole(roleARN)
+	if role == nil || !r.Enforced() {
+		return role, err
+	}
+	resource := policy.Resource{ARN: role.ARNIn(r.Settings.Partition), Account: role.Account, Tags: policy.Tags(role.Tags)}
+	withKeys := func(request policy.Facts) policy.Facts { return passRoleFacts{request, resourceARN} }
+	if err := r.Authorize("iam:PassRole", &resource, withKeys); err != nil {
+		return nil, err
+	}
+	return role, nil
+}
+
+func (r *Request) findRole(arn string) (*iam.Role, error) {
+	if a, ok := arns.Parse(arn); !ok || a.Account != r.Caller.Account {
+		return nil, nil
+	}
+	if r.decision.roles == nil {
+		if err := r.server.broker.Sync(r.server.context); err != nil {
+			return nil, err
+		}
+		r.decision.roles = r.server.broker.Identities()
+	}
+	return r.decision.roles.RoleByARN(arn), nil
+}
+
+// passRoleFacts adds the condition keys of iam:PassRole to those of a request.
+type passRoleFacts struct {
+	request     policy.Facts
+	resourceARN string
+}
+
+// Values implements policy.Facts.
+func (f passRoleFacts) Values(key string) []string {
+	switch key {
+	case "iam:passedtoservice":
+		resource, _ := arns.Parse(f.resourceARN)
+		return []string{resource.Service + "." + arns.Default.Domain()}
+	case "iam:associatedresourcearn":
+		return []string{f.resourceARN}
+	}
+	return f.request.Values(key)
+}
