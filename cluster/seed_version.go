@@ -3,6 +3,7 @@ package cluster
 import (
 	"slices"
 
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/raftfsm"
 )
 
@@ -16,6 +17,9 @@ func seedVersion(services *raftfsm.Registry, seed raftfsm.Settings, supported ui
 	}
 	if seed.VersionLimit != 0 {
 		seed.Version = min(seed.Version, seed.VersionLimit)
+	}
+	if d := seed.Delivery; binding.NeedsVersion(d.Functions, d.FunctionTimeout, d.FunctionConcurrency) {
+		return max(seed.Version, binding.Version) // despite the limit, because an older leader would deliver nothing
 	}
 	if seed.Access == raftfsm.PoliciesEnforce { // enforced access overrides the version limit, which would otherwise leave the cluster open
 		return max(seed.Version, enforceVersion)

@@ -19,6 +19,7 @@ func TestSeedVersionIsTheLowestThatStoresTheSettings(t *testing.T) {
 		"defaults":             {func(*raftfsm.Settings) {}, 2},
 		"zero values":          {func(s *raftfsm.Settings) { *s = raftfsm.Settings{} }, 2},
 		"lambda":               {func(s *raftfsm.Settings) { s.Delivery.Functions = "f=http://127.0.0.1:9000" }, 2},
+		"a pattern in lambda":  {func(s *raftfsm.Settings) { s.Delivery.Functions = "*=http://127.0.0.1:9000" }, 6},
 		"access":               {func(s *raftfsm.Settings) { s.Access = raftfsm.PoliciesEnforce }, 3},
 		"send-retry-window":    {func(s *raftfsm.Settings) { s.Rules.SendRetryWindow = time.Second }, 4},
 		"console-url":          {func(s *raftfsm.Settings) { s.ConsoleURL = "https://console.test" }, 4},

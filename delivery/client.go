@@ -28,12 +28,14 @@ type sender struct {
 	err   error // why the rules are invalid; if it is set, the fields below are nil
 
 	// Each guard has its own connection pool, so that a subscriber cannot reuse a connection opened for a function.
-	subscribers, operator      *guard
-	endpointPool, functionPool *pool
+	subscribers, operator                   *guard
+	endpointPool, functionPool, patternPool *pool
 }
 
-// Configure sets the rules for future attempts. It is cheap if nothing has changed; otherwise, existing connections are
-// not reused. If the rules fail Rules.Check, Configure returns that error, nothing is sent, and every attempt is
+// Configure sets the rules for future attempts. It is cheap if nothing has changed. Existing connections are reused only
+// if nothing but the functions has changed.
+//
+// If the rules fail Rules.Check, Configure returns that error, nothing is sent, and every attempt is
 // Retryable until the rules are valid again.
 func (c *Client) Configure(rules Rules, site Site) error {
 	site.Ports = slices.Sorted(slices.Values(site.Ports))
@@ -43,15 +45,38 @@ func (c *Client) Configure(rules Rules, site Site) error {
 		return s.err
 	}
 	s := newSender(rules, site, c.resolver)
+	if old := c.current.Load(); s.connectsLike(old) {
+		s.endpointPool, s.functionPool, s.patternPool = old.endpointPool, old.functionPool, old.patternPool
+		c.current.Store(s)
+		return nil
+	}
 	c.current.Swap(s).closeIdle()
 	return s.err
+}
+
+// connectsLike reports whether both senders are valid, and differ only in their functions.
+func (s *sender) connectsLike(other *sender) bool {
+	if other == nil || s.err != nil || other.err != nil {
+		return false
+	}
+	rules := other.rules
+	rules.Functions, rules.FunctionTimeout, rules.FunctionConcurrency = s.rules.Functions, s.rules.FunctionTimeout, s.rules.FunctionConcurrency
+	return rules == s.rules && s.site.equal(other.site)
+}
+
+// poolOf returns the connections for a function. A pattern's URL obeys the address rules of subscriptions.
+func (s *sender) poolOf(f *function) *pool {
+	if f.pattern {
+		return s.patternPool
+	}
+	return s.functionPool
 }
 
 // CloseIdleConnections closes the connections that no attempt uses.
 func (c *Client) CloseIdleConnections() { c.current.Load().closeIdle() }
 
 // Send makes one delivery attempt. The attempt is bounded by ctx and by Rules.Timeout, or by the function's timeout if
-// that is longer.
+// there is one.
 func (c *Client) Send(ctx context.Context, r Request) Result {
 	s, unusable := c.sender()
 	if s == nil {
@@ -59,8 +84,9 @@ func (c *Client) Send(ctx context.Context, r Request) Result {
 	}
 	timeout := s.rules.Timeout
 	if r.Channel == Function {
-		limits, _ := s.functions.Limits(r.Endpoint)
-		timeout = max(timeout, limits.Timeout)
+		if f := s.functions.find(r.Endpoint, r.Callee); f != nil {
+			timeout = f.Timeout
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -70,6 +96,9 @@ func (c *Client) Send(ctx context.Context, r Request) Result {
 			timeout = s.rules.Timeout // ctx has not expired, so the shorter connect timeout did
 		}
 		result.Cause, result.Detail = TimedOut, fmt.Sprintf("no answer within %v", timeout)
+	}
+	if r.Channel == Function && result.Cause == AddressRefused {
+		result.Class = Retryable // the settings are at fault, not the event
 	}
 	return result
 }
@@ -97,6 +126,7 @@ func newSender(rules Rules, site Site, resolver *net.Resolver) *sender {
 	s.subscribers = newGuard(addressRule{allowLoopback: site.Loopback, denyPrivate: rules.DenyPrivate, allow: s.allow, deny: s.deny})
 	s.operator = newGuard(addressRule{allowLoopback: true})
 	s.functionPool = newPool(s.operator, s.roots, nil)
+	s.patternPool = newPool(s.subscribers, s.roots, nil)
 	if s.proxy != nil {
 		s.endpointPool = newPool(s.operator, s.roots, s.proxy)
 	} else {
@@ -121,5 +151,6 @@ func (s *sender) closeIdle() {
 	if s != nil && s.err == nil {
 		s.endpointPool.kept.CloseIdleConnections()
 		s.functionPool.kept.CloseIdleConnections()
+		s.patternPool.kept.CloseIdleConnections()
 	}
 }

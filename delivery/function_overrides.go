@@ -14,15 +14,13 @@ func (r Rules) FunctionOverrides() (timeouts, concurrencies []string) {
 	if err != nil {
 		return nil, nil
 	}
-	// ParseFunctions has validated both lists.
-	timeout, _ := parsePerFunction(r.FunctionTimeout, parseFunctionTimeout)
-	concurrency, _ := parsePerFunction(r.FunctionConcurrency, parseFunctionConcurrency)
-	for _, name := range slices.Sorted(maps.Keys(functions.byName)) {
-		f := functions.byName[name]
-		if f.Timeout != cmp.Or(forFunction(timeout, name), timeout[""], defaultFunctionTimeout) {
+	for _, name := range slices.Sorted(maps.Keys(functions.urls)) {
+		c := entryCallee(name)
+		f, _ := functions.resolve(c)
+		if f.Timeout != f.InvokeTimeout {
 			timeouts = append(timeouts, fmt.Sprintf("%s=%gs", name, f.Timeout.Seconds()))
 		}
-		if f.Concurrency != cmp.Or(forFunction(concurrency, name), concurrency[""], defaultFunctionConcurrency) {
+		if f.Concurrency != cmp.Or(override(functions.concurrencies, c, c.Name), functions.concurrencies[""], defaultFunctionConcurrency) {
 			concurrencies = append(concurrencies, fmt.Sprintf("%s=%d", name, f.Concurrency))
 		}
 	}

@@ -1,7 +1,6 @@
 package delivery
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -9,6 +8,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/binding"
 )
 
 const (
@@ -23,99 +25,145 @@ const (
 	emulatorPath = "/2015-03-31/functions/function/invocations"
 )
 
-// functionName matches a Lambda function name with an optional version or alias.
-var functionName = regexp.MustCompile(`^[\w-]{1,64}(:[\w$-]{1,128})?$`)
+const (
+	qualifiedName = `[\w-]{1,64}(:[\w$-]{1,128})?` // a Lambda function name with an optional version or alias
+	accountPrefix = `(\d{12}/)?`
+)
+
+var (
+	functionName = regexp.MustCompile(`^` + qualifiedName + `$`)
+	entryName    = regexp.MustCompile(`^` + accountPrefix + qualifiedName + `$`)
+	patternName  = regexp.MustCompile(`^` + accountPrefix + `\*$`)
+)
 
 // FunctionLimits holds the concurrency limit and the timeouts for calls to a Lambda function.
 type FunctionLimits struct {
 	// Group identifies a set of functions whose calls share one Concurrency limit.
 	Group       string
 	Concurrency int
-	// Timeout applies to Client.Send. It is at least Rules.Timeout, and defaults to 900 s for the Lambda emulator.
+	// Timeout applies to Client.Send. It defaults to 900 s for the Lambda emulator, and is at least Rules.Timeout unless
+	// it is a created function's own.
 	Timeout time.Duration
-	// InvokeTimeout applies to Client.Invoke. It is the value from Rules.FunctionTimeout, without adjustments.
+	// InvokeTimeout applies to Client.Invoke. It is the configured timeout, without adjustments.
 	InvokeTimeout time.Duration
 }
 
 type function struct {
 	FunctionLimits
-	url *url.URL
+	url        *url.URL
+	pattern    bool // the URL comes from a pattern, so a tenant has chosen part of it
+	hasAccount bool // the entry names an account
 }
 
 func (f *function) isEmulator() bool { return f.url.Path == emulatorPath }
 
 // Functions is the set of Lambda functions configured in Rules. The zero value is an empty set.
-type Functions struct{ byName map[string]*function }
+type Functions struct {
+	table         binding.Table
+	urls          map[string]*url.URL // of the exact entries
+	timeouts      map[string]time.Duration
+	concurrencies map[string]int
+	emulators     map[string]int // the lowest concurrency of each emulator's exact entries, by FunctionLimits.Group
+	minTimeout    time.Duration  // Rules.Timeout
+}
 
-// Limits returns the limits of the function with the given ARN, or false if no URL is configured for it.
+// Limits returns the limits of the function with the given ARN, or false if no exact entry has a URL for it.
 func (fs Functions) Limits(arn string) (FunctionLimits, bool) {
-	if f := fs.find(arn); f != nil {
+	if f := fs.find(arn, binding.Callee{}); f != nil {
 		return f.FunctionLimits, true
 	}
 	return FunctionLimits{}, false
 }
 
-func (fs Functions) find(arn string) *function {
-	_, name, _ := strings.Cut(arn, ":function:")
-	return forFunction(fs.byName, name)
+// Resolve returns the limits of a function and the entry that serves it. Both are zero if it has no URL.
+func (fs Functions) Resolve(c binding.Callee) (FunctionLimits, binding.Match) {
+	if f, m := fs.resolve(&c); f != nil {
+		return f.FunctionLimits, m
+	}
+	return FunctionLimits{}, binding.Match{}
 }
 
-// forFunction looks up a name that may include a version or alias, and falls back to the unqualified function name.
-func forFunction[T comparable](values map[string]T, name string) T {
-	unqualified, _, _ := strings.Cut(name, ":")
-	return cmp.Or(values[name], values[unqualified])
+// find returns the function c or, if c is zero, the exact entry for an ARN. It returns nil if there is no URL.
+func (fs Functions) find(arn string, c binding.Callee) *function {
+	if c.Name == "" {
+		a, _ := arns.Parse(arn)
+		_, c.Name, _ = strings.Cut(arn, ":function:")
+		c.Account = a.Account
+	}
+	f, _ := fs.resolve(&c)
+	return f
+}
+
+func (fs Functions) resolve(c *binding.Callee) (*function, binding.Match) {
+	m, ok := fs.table.Resolve(c.Query)
+	if !ok {
+		return nil, m
+	}
+	account, name := binding.SplitEntry(m.Entry)
+	f := &function{url: fs.urls[m.Entry], pattern: m.Pattern, hasAccount: account != ""}
+	if m.Pattern {
+		var err error
+		name, _, _ = strings.Cut(c.Name, ":")
+		if f.url, err = parseURL(m.URL, "http", "https"); err != nil || !functionName.MatchString(name) {
+			return nil, m
+		}
+	}
+	f.FunctionLimits = fs.limits(c, name, f)
+	return f, m
+}
+
+// entryCallee returns the function that an exact entry serves if none was created.
+func entryCallee(entry string) *binding.Callee {
+	account, name := binding.SplitEntry(entry)
+	return &binding.Callee{Query: binding.Query{Account: account, Name: name}}
 }
 
 // ParseFunctions parses the Lambda function settings. It returns the same errors for them as Check.
 func (r Rules) ParseFunctions() (Functions, error) {
-	urls, err := parseFunctionURLs(r.Functions)
-	if err != nil {
+	fs := Functions{table: binding.Parse(r.Functions), emulators: map[string]int{}, minTimeout: r.Timeout}
+	var err error
+	if fs.urls, err = parseFunctionURLs(r.Functions); err != nil {
 		return Functions{}, fmt.Errorf("setting lambda: %w", err)
 	}
-	timeouts, err := parsePerFunction(r.FunctionTimeout, parseFunctionTimeout)
-	if err != nil {
+	if fs.timeouts, err = parsePerFunction(r.FunctionTimeout, parseFunctionTimeout); err != nil {
 		return Functions{}, fmt.Errorf("setting lambda-timeout: %w", err)
 	}
-	concurrencies, err := parsePerFunction(r.FunctionConcurrency, parseFunctionConcurrency)
-	if err != nil {
+	if fs.concurrencies, err = parsePerFunction(r.FunctionConcurrency, parseFunctionConcurrency); err != nil {
 		return Functions{}, fmt.Errorf("setting lambda-concurrency: %w", err)
 	}
-	byName, lowest := map[string]*function{}, map[string]int{}
-	for name, u := range urls {
-		f := &function{url: u, FunctionLimits: FunctionLimits{
-			Group:       name,
-			Concurrency: cmp.Or(concurrencies[""], defaultFunctionConcurrency),
-			Timeout:     cmp.Or(timeouts[""], defaultFunctionTimeout),
-		}}
-		if f.isEmulator() { // after a timeout, the handler would still be running when the next call arrives
-			f.FunctionLimits = FunctionLimits{Group: "//" + strings.ToLower(u.Host), Concurrency: 1, Timeout: maxFunctionTimeout}
+	for entry := range fs.urls {
+		if f, _ := fs.resolve(entryCallee(entry)); f.isEmulator() {
+			fs.emulators[f.Group] = f.Concurrency // limits has applied the lowest so far
 		}
-		f.Concurrency = cmp.Or(forFunction(concurrencies, name), f.Concurrency)
-		f.InvokeTimeout = cmp.Or(forFunction(timeouts, name), timeouts[""], defaultFunctionTimeout)
-		f.Timeout = max(cmp.Or(forFunction(timeouts, name), f.Timeout), r.Timeout)
-		byName[name], lowest[f.Group] = f, min(f.Concurrency, cmp.Or(lowest[f.Group], f.Concurrency))
 	}
-	for _, f := range byName {
-		f.Concurrency = lowest[f.Group]
-	}
-	return Functions{byName}, nil
+	return fs, nil
 }
 
+// parseFunctionURLs validates all entries, and returns the URLs of the exact ones.
 func parseFunctionURLs(list string) (map[string]*url.URL, error) {
-	urls := map[string]*url.URL{}
+	urls, seen := map[string]*url.URL{}, map[string]bool{}
 	for _, item := range splitList(list) {
 		name, address, ok := strings.Cut(item, "=")
-		if !ok || !functionName.MatchString(name) {
-			return nil, errors.New("expected NAME=URL, where NAME consists of letters, digits, hyphens and underscores; write a comma in the URL as %2C")
+		pattern := patternName.MatchString(name)
+		if !ok || !pattern && !entryName.MatchString(name) {
+			return nil, errors.New("expected NAME=URL, where NAME consists of letters, digits, hyphens and underscores or is *, " +
+				"and may begin with an account ID and a slash; write a comma in the URL as %2C")
 		}
-		if urls[name] != nil {
+		if seen[name] {
 			return nil, fmt.Errorf("function %s is listed twice", name)
 		}
-		u, err := parseURL(address, "http", "https")
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
+		if seen[name] = true; pattern {
+			address = binding.Expand(address, "000000000000", "name")
 		}
-		urls[name] = u
+		u, err := parseURL(address, "http", "https")
+		switch {
+		case err != nil:
+			return nil, fmt.Errorf("%s: %w", name, err)
+		case !pattern:
+			urls[name] = u
+		case strings.ContainsAny(address, "{}"):
+			return nil, fmt.Errorf("%s: the only placeholders are {name} and {account}", name)
+		}
 	}
 	return urls, nil
 }
@@ -128,7 +176,7 @@ func parsePerFunction[T any](list string, parse func(string) (T, error)) (map[st
 		if !named {
 			name, text = "", item
 		}
-		if _, repeated := values[name]; repeated || named && !functionName.MatchString(name) {
+		if _, repeated := values[name]; repeated || named && !entryName.MatchString(name) {
 			return nil, fmt.Errorf("%q: expected at most one default value and one NAME=VALUE per function", item)
 		}
 		value, err := parse(text)

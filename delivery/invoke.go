@@ -8,7 +8,7 @@ import (
 // invoke posts an event in the format of an asynchronous Lambda Invoke call. An accepted event counts as delivered,
 // even if the function then fails to process it.
 func (s *sender) invoke(ctx context.Context, r *Request) Result {
-	f := s.functions.find(r.Endpoint)
+	f := s.functions.find(r.Endpoint, r.Callee)
 	if f == nil {
 		result := unknownFunction(r.Endpoint)
 		if r.UnknownIsPermanent {
@@ -16,7 +16,7 @@ func (s *sender) invoke(ctx context.Context, r *Request) Result {
 		}
 		return result
 	}
-	result, _ := s.functionPool.post(ctx, f.url, invocationHeader("Event", r.TraceID), r.Body, nil)
+	result, _ := s.poolOf(f).post(ctx, f.url, invocationHeader("Event", r.TraceID), r.Body, nil)
 	if f.isBusy(result) {
 		result.Class, result.Detail = Retryable, "the runtime interface emulator is busy with another call"
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"holdfast.internal/internal/pure/binding"
 )
 
 // maxRetryAfter bounds the delay that a throttled function can ask for.
@@ -16,7 +18,8 @@ const maxRetryAfter = 15 * time.Minute
 
 // Invocation is a synchronous call of a function.
 type Invocation struct {
-	Function string // ARN of a function listed in Rules.Functions
+	Function string         // ARN of a function listed in Rules.Functions
+	Callee   binding.Callee // optional, as in Request
 	// Event must not be modified, even after Invoke returns: a function can respond while it is still being sent.
 	Event   []byte
 	TraceID string        // optional
@@ -58,7 +61,7 @@ func (c *Client) Invoke(ctx context.Context, in Invocation) InvokeResult {
 	if s == nil {
 		return InvokeResult{Outcome: NotReached, Detail: unusable.Detail}
 	}
-	f := s.functions.find(in.Function)
+	f := s.functions.find(in.Function, in.Callee)
 	if f == nil {
 		return InvokeResult{Outcome: NotReached, Detail: unknownFunction(in.Function).Detail}
 	}
@@ -91,7 +94,7 @@ func (s *sender) invokeSync(ctx context.Context, f *function, in *Invocation, de
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
 	var accepted InvokeResult
-	result, header := s.functionPool.post(ctx, f.url, header, in.Event, func(response *http.Response) {
+	result, header := s.poolOf(f).post(ctx, f.url, header, in.Event, func(response *http.Response) {
 		accepted = f.readResponse(response, len(in.Event))
 	})
 	switch {

@@ -1,6 +1,10 @@
 package delivery
 
-import "time"
+import (
+	"time"
+
+	"holdfast.internal/internal/pure/binding"
+)
 
 // Channel is the transport by which a message is delivered.
 type Channel uint8
@@ -29,6 +33,9 @@ type Request struct {
 
 	Raw         bool   // HTTP only: Body is the message without the SNS envelope
 	ContentType string // HTTP only: defaults to text/plain in UTF-8
+
+	// Callee is for Function only: the function that Endpoint names. If it is zero, only an exact entry serves Endpoint.
+	Callee binding.Callee
 
 	UnknownIsPermanent bool // Function only: fail permanently if the function is not in Rules.Functions
 

@@ -239,7 +239,8 @@ func (m *Machine) setSetting(index uint64, c SetSetting) error {
 		}
 	}
 	m.publish(s)
-	if s.Access == PoliciesEnforce {
+	// From binding.Version on, the leader stops invocations itself, so one that lacks a URL for a while stays enabled.
+	if s.Access == PoliciesEnforce && (before.Access != PoliciesEnforce || s.Version < binding.Version) {
 		m.disableUnauthorized()
 	}
 	m.addEvents(index, m.state.queues.ChangeRules(m.moment(), before.Rules))

@@ -18,7 +18,8 @@ type Enforcement struct {
 	Accounts []string
 	// Policies are the queues whose policies now apply only to topics, but would apply to every caller.
 	Policies []sqs.QueueKey
-	// Disabled has the ARNs of the resources that would be disabled, such as other accounts' event source mappings.
+	// Disabled has the ARNs of the resources that would be disabled, such as the event source mappings of
+	// accounts that lack a function of their own.
 	Disabled []string
 }
 
@@ -40,7 +41,7 @@ func (v View) Enforcement() (e Enforcement) {
 		e.Policies = append(e.Policies, queue)
 	}
 	for enforcer := range fsm.Implementing[fsm.Enforcer](v.States()) {
-		for _, id := range enforcer.Unauthorized(settings.Account) {
+		for _, id := range enforcer.Unauthorized(settings.Account, v.state.isolatedFunctions()) {
 			e.Disabled = append(e.Disabled, enforcer.Resource(settings.ARNs(), id).ARN)
 		}
 	}

@@ -54,8 +54,9 @@ func (s *state) cleanDeletedAccounts(e fsm.Entry, u iam.Update) {
 
 // disableUnauthorized disables the resources that are no longer authorized once access control is enforced.
 func (m *Machine) disableUnauthorized() {
+	hasURL := m.state.isolatedFunctions()
 	for enforcer := range fsm.Implementing[fsm.Enforcer](slices.Values(m.state.services)) {
-		for _, id := range enforcer.Unauthorized(m.state.settings.Account) {
+		for _, id := range enforcer.Unauthorized(m.state.settings.Account, hasURL) {
 			enforcer.Disable(applying{m}, id)
 		}
 	}

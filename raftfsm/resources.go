@@ -88,6 +88,9 @@ func (m *Machine) Resource(key ResourceKey) *Resource {
 	return m.resourceLocked(key)
 }
 
+// Resource is like Machine.Resource, which must not be called within a view.
+func (v View) Resource(key ResourceKey) *Resource { return v.machine.resourceLocked(key) }
+
 // currentResource is like resourceLocked, but bypasses the cache for services that are not built in. Replicas would
 // otherwise diverge if such a service forgot to call fsm.Entry.Invalidate. The caller holds mu.
 func (m *Machine) currentResource(key ResourceKey) *Resource {

@@ -260,6 +260,7 @@ const (
 // Reasons about functions, jobs and redrives.
 const (
 	ReasonBadFunctionARN    Reason = "BadFunctionARN"
+	ReasonForeignFunction   Reason = "ForeignFunction"
 	ReasonUnknownFunction   Reason = "UnknownFunction"
 	ReasonNoSuchJob         Reason = "NoSuchJob"
 	ReasonProtocolHasNoJobs Reason = "ProtocolHasNoJobs"

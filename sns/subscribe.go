@@ -1,6 +1,10 @@
 package sns
 
-import "slices"
+import (
+	"slices"
+
+	"holdfast.internal/internal/pure/semantics"
+)
 
 // Subscribe creates a subscription, or returns the existing one with the same topic, protocol and endpoint.
 type Subscribe struct {
@@ -33,6 +37,7 @@ func (c Subscribe) apply(s *State, at Moment) (Result, *Error) {
 	fresh := &subscription{
 		id: c.Subscription, protocol: c.Protocol, endpoint: c.Endpoint,
 		principal: s.intern(c.Principal), owner: s.intern(c.Owner),
+		needsAllow: c.Protocol == Lambda && !semantics.PredatesDeny(at.Version),
 	}
 	pending := c.Protocol.confirms() || fresh.needsConsent(&at)
 	fresh.authenticated = !pending

@@ -18,6 +18,9 @@ type subscription struct {
 	protocol      Protocol
 	raw           bool // the RawMessageDelivery attribute
 	authenticated bool // the ConfirmationWasAuthenticated attribute
+	// needsAllow is set if a function was subscribed since functions have policies. Older subscriptions keep delivering
+	// when their function is created.
+	needsAllow bool
 }
 
 // more holds the rarely used fields of a subscription. Like the subscription, it is immutable.

@@ -87,6 +87,9 @@ func (s *State) updateTarget(t *topic, sub *subscription, state targetState) *su
 		}
 	}
 	s.replace(t, sub, changed)
+	if o := t.outbox(sub.id); o != nil && o.jobs.Len() > 0 { // the update may allow deliveries that were denied
+		s.touch(o)
+	}
 	return changed
 }
 

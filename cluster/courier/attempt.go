@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/delivery"
 	"holdfast.internal/internal/lib/redact"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -24,6 +25,7 @@ type attempt struct {
 	line        *line // the line whose concurrency limit this attempt counts against
 	releaseSlot func()
 	contentType string
+	callee      binding.Callee
 	traced      bool // the request carries the message's trace header
 	render      func() (raftfsm.Rendered, error)
 }
@@ -101,7 +103,7 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 	}
 	switch a.Protocol {
 	case sns.Lambda:
-		r.Channel, r.UnknownIsPermanent = delivery.Function, a.SourceARN != ""
+		r.Channel, r.Callee, r.UnknownIsPermanent = delivery.Function, a.callee, a.SourceARN != ""
 	case sns.Email, sns.EmailJSON:
 		r.Channel, r.Subject, r.SenderName, r.Time = delivery.Mail, m.Subject, a.DisplayName, time.UnixMilli(int64(message.At))
 	default:

@@ -8,8 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"holdfast.internal/delivery"
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/lib/semaphore"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/schedule"
 	"holdfast.internal/raftfsm"
@@ -47,10 +49,9 @@ type dispatcher struct {
 	timers    schedule.Schedule[*lane]
 	endpoints endpoints
 	granted   map[*endpoint]func() // function slots acquired for waiting endpoints, as release functions
-	rules     delivery.Rules       // settings under which the lanes were bound to their endpoints
-	functions delivery.Functions   // parsed from rules
-	taken     int                  // sum of len(lane.taken) over all lanes
-	revision  uint64               // state revision up to which outbox changes have been processed
+	functions functions
+	taken     int    // sum of len(lane.taken) over all lanes
+	revision  uint64 // state revision up to which outbox changes have been processed
 }
 
 // view holds the replicated state and the cluster time that one scheduling round uses.
@@ -58,6 +59,7 @@ type view struct {
 	raftfsm.View
 	now      sns.Time
 	fallback sns.HTTPPolicy
+	scope    arns.Scope
 }
 
 func newDispatcher(c Config, refused *atomic.Uint64) *dispatcher {
@@ -72,6 +74,7 @@ func newDispatcher(c Config, refused *atomic.Uint64) *dispatcher {
 		timers:    schedule.New(func(a, b *lane) int { return a.key.Compare(b.key) }),
 		endpoints: endpoints{byName: map[string]*endpoint{}},
 		granted:   map[*endpoint]func(){},
+		functions: functions{directory: &invocation.Directory{}, lanes: map[function.Key]map[*lane]struct{}{}, awaitRole: map[*lane]struct{}{}},
 	}
 }
 
@@ -104,8 +107,8 @@ func (d *dispatcher) round(ctx context.Context, state raftfsm.View, now sns.Time
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	settings := state.Settings()
-	v := &view{View: state, now: max(now, state.Now()), fallback: settings.HTTPPolicy}
-	d.followRules(v, delivery.Rules(settings.Delivery))
+	v := &view{View: state, now: max(now, state.Now()), fallback: settings.HTTPPolicy, scope: settings.ARNs()}
+	d.followDefinitions(v)
 	d.followChanges(v)
 	for left := roundSteps; left > 0 && d.timers.Next() <= v.now; left-- {
 		d.look(v, d.timers.First())
@@ -120,25 +123,15 @@ func (d *dispatcher) round(ctx context.Context, state raftfsm.View, now sns.Time
 	return min(d.timers.Next(), v.now.Add(maxSleep)).Sub(v.now)
 }
 
-// followRules rebinds all lanes to their endpoints and limits if the delivery settings have changed.
-func (d *dispatcher) followRules(v *view, rules delivery.Rules) {
-	if rules == d.rules {
-		return
-	}
-	d.rules = rules
-	d.functions, _ = rules.ParseFunctions() // every attempt reports the error
-	for _, l := range d.lanes {
-		if o := v.Topics().Outbox(l.key); o != nil {
-			d.bind(l, o)
-			d.timers.Note(l, v.now)
-		}
-	}
-}
-
 // bind attaches a lane to its subscription's endpoint, and releases the lane's previous endpoint, if any.
-func (d *dispatcher) bind(l *lane, o *sns.Outbox) {
+func (d *dispatcher) bind(v *view, l *lane, o *sns.Outbox) {
 	protocol, address := o.Endpoint()
-	t := targetOf(protocol, address, d.functions, d.rules.Timeout)
+	d.functions.remove(l)
+	if from, ok := v.Topics().Invoker(v.scope, l.key); ok {
+		l.callee = &callee{Function: d.functions.directory.Find(from, address), from: from}
+		d.functions.add(l)
+	}
+	t := targetOf(protocol, address, l.callee, d.functions.directory.Settings.Delivery.Timeout)
 	before := l.endpoint
 	l.address, l.endpoint, l.timeout = address, d.endpoints.acquire(t), t.timeout
 	if l.endpoint != before {
@@ -156,11 +149,7 @@ func (d *dispatcher) followChanges(v *view) {
 			if d.lanes[key] == nil {
 				d.lanes[key] = &lane{key: key, breaker: breakerOf(o.Health()), createdAt: v.now, taken: map[uint64]struct{}{}}
 			}
-			l := d.lanes[key]
-			if _, address := o.Endpoint(); address != l.address { // a rule or schedule target can switch to another function
-				d.bind(l, o)
-			}
-			d.look(v, l)
+			d.look(v, d.lanes[key])
 		}
 		if left--; left == 0 {
 			d.revision = revision
@@ -190,15 +179,23 @@ func (d *dispatcher) look(v *view, l *lane) {
 		d.timers.Note(l, l.usedAt.Add(laneLinger))
 	default:
 		delete(d.lanes, l.key)
+		d.functions.remove(l)
 		d.endpoints.release(l.endpoint)
 	}
 }
 
 // next is like lane.next, but first reports the jobs that have reached their age limit as overdue. It never returns
-// such a job, and a time in the future is no later than the next job's age limit.
+// such a job, nor one whose function is denied or held, and a time in the future is no later than the next job's age
+// limit.
 func (d *dispatcher) next(v *view, l *lane, o *sns.Outbox) (number uint64, at sns.Time) {
+	if o != nil && l.isOutdated(v, o) {
+		d.bind(v, l, o)
+	}
 	if number, at = l.next(v, o); at == clustertime.Never {
 		return number, at
+	}
+	if until := d.functions.blockedUntil(v, l); until != 0 {
+		at, l.blockedAt = max(at, until), v.now
 	}
 	if expiry := l.expiry(o); expiry > v.now {
 		return number, min(at, expiry)
@@ -234,10 +231,13 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 			return false
 		}
 		o := v.Topics().Outbox(l.key)
-		if number, at := d.next(v, l, o); at <= v.now && !l.held(v.now) {
+		if number, at := d.next(v, l, o); at <= v.now && !l.held(v.now) && l.endpoint == from.endpoint {
 			l.noteWait(v.now, o)
 			a := &attempt{Call: o.Call(number), lane: l, line: from, releaseSlot: releaseSlot, contentType: l.policy.ContentType}
 			a.render, a.traced = v.Render(&a.Call), v.Settings().Version >= traceVersion
+			if l.callee != nil {
+				a.callee = l.callee.Callee
+			}
 			l.throttle.spend()
 			d.take(l, number)
 			l.running++

@@ -9,7 +9,8 @@
 // rate limit. A lane with a due job queues in a line at its endpoint. A line with spare capacity queues in one of two
 // shares of the total concurrency: one for healthy subscriptions, and a capped one for failing subscriptions, so that
 // dead endpoints cannot starve the rest. All three levels are served round-robin (endpoint.go). Functions also need a
-// slot of a limit shared with other workers (function_slots.go).
+// slot of a limit shared with other workers (function_slots.go). A lane whose function is denied or held queues nowhere
+// until that changes (functions.go).
 //
 // One goroutine serves all these queues (dispatcher.go), so a waiting job costs neither a goroutine nor a timer. Each
 // attempt runs in its own goroutine (attempt.go), and one more batches the reports into commands (reporter.go).

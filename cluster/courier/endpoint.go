@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"holdfast.internal/delivery"
 	"holdfast.internal/sns"
 )
 
@@ -31,14 +30,14 @@ type target struct {
 
 // targetOf returns the target for an address. URLs that differ only in credentials or query share one, as does all
 // email.
-func targetOf(p sns.Protocol, address string, functions delivery.Functions, timeout time.Duration) target {
+func targetOf(p sns.Protocol, address string, f *callee, timeout time.Duration) target {
 	t := target{name: address, concurrency: maxEndpointRunning, timeout: timeout}
 	switch p {
 	case sns.Email, sns.EmailJSON:
 		t.name = "relay"
 	case sns.Lambda:
-		if f, ok := functions.Limits(address); ok {
-			t = target{name: "function " + f.Group, function: f.Group, concurrency: f.Concurrency, timeout: f.Timeout}
+		if f.HasURL() {
+			t = target{name: "function " + f.Group, function: f.Group, concurrency: f.Concurrency, timeout: f.FunctionLimits.Timeout}
 		}
 	default:
 		if u, err := url.Parse(address); err == nil {

@@ -28,6 +28,7 @@ type lane struct {
 	key          sns.SubscriptionKey
 	address      string // the subscription's address when the lane was bound to endpoint
 	endpoint     *endpoint
+	callee       *callee       // nil unless the endpoint is a function
 	timeout      time.Duration // timeout of one attempt
 	policy       *sns.JobPolicy
 	throttle     throttle
@@ -37,6 +38,7 @@ type lane struct {
 	waitingSince sns.Time            // since when the lane is queued with no attempt running; otherwise 0
 	waits        waits
 	createdAt    sns.Time
+	blockedAt    sns.Time     // when the function was last found denied or held
 	usedAt       sns.Time     // when a job was last released
 	warnedAt     atomic.Int64 // cluster time of the last warning; the only field that attempt goroutines use
 }
@@ -84,11 +86,11 @@ func (l *lane) expiry(o *sns.Outbox) sns.Time {
 // overdue returns up to limit jobs that have waited too long, and when to check again.
 //
 // A job with an age limit is overdue at that limit. Any other job is overdue once the lane's circuit breaker has
-// blocked it for as long as its retry schedule would have lasted. Time in which the subscription was healthy, paused or
+// blocked it for as long as its retry schedule would have lasted. Time in which the subscription was healthy, paused, denied or
 // waiting for a shared limit does not count. Nor does time before this term, for which the waits are unknown.
 func (l *lane) overdue(v *view, o *sns.Outbox, limit int) (jobs []sns.Job, again sns.Time) {
 	again = v.now.Add(overdueEvery)
-	since, span := max(l.first, l.createdAt, o.ResumedAt()), l.policy.Retries.Span(l.timeout)
+	since, span := max(l.first, l.createdAt, l.blockedAt, o.ResumedAt()), l.policy.Retries.Span(l.timeout)
 	for j := range o.ByAge {
 		deadline := o.Expiry(j)
 		if deadline == clustertime.Never {

@@ -13,12 +13,13 @@ const AccessSetting = "access"
 
 // AccessEffects is the response to GET /settings/access/effects: what setting access to enforce would change.
 type AccessEffects struct {
-	Enforced   bool              `json:"enforced"`  // access is already enforced, so nothing would change
-	Obstacles  []string          `json:"obstacles"` // reasons why the change would be rejected
-	Deliveries []StoppedDelivery `json:"stopped_deliveries"`
-	Accounts   []string          `json:"accounts_without_keys"`
-	Policies   []string          `json:"queues_with_policies"`         // each as ACCOUNT/NAME
-	Disabled   []string          `json:"disabled_resources,omitempty"` // ARNs of resources that would be disabled
+	Enforced    bool              `json:"enforced"`  // access is already enforced, so nothing would change
+	Obstacles   []string          `json:"obstacles"` // reasons why the change would be rejected
+	Deliveries  []StoppedDelivery `json:"stopped_deliveries"`
+	Accounts    []string          `json:"accounts_without_keys"`
+	Policies    []string          `json:"queues_with_policies"`         // each as ACCOUNT/NAME
+	Disabled    []string          `json:"disabled_resources,omitempty"` // ARNs of resources that would be disabled
+	Invocations []string          `json:"denied_invocations,omitempty"` // each as "ARN: cause"
 }
 
 // StoppedDelivery is a delivery route that enforcing access would stop, because its target queue has no policy.
@@ -59,7 +60,20 @@ func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
 	for _, queue := range found.Policies {
 		effects.Policies = append(effects.Policies, queue.Account+"/"+queue.Name)
 	}
+	if !effects.Enforced {
+		effects.Invocations = s.deniedInvocations()
+	}
 	return effects, nil
+}
+
+func (s *server) deniedInvocations() (lines []string) {
+	facts := s.stateFacts(s.Node.Now())
+	for _, part := range s.parts {
+		if part.Denied != nil {
+			lines = append(lines, part.Denied(&facts)...)
+		}
+	}
+	return lines
 }
 
 // maySetAccess reports whether the access setting may be changed, and writes an error response if not. These checks

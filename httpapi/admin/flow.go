@@ -5,8 +5,10 @@ import (
 	"net/http"
 	"sync"
 
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/trouble/flow"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/trouble"
 )
 
@@ -31,6 +33,11 @@ func (s *server) flowGraph(fresh bool) *flow.Graph {
 	defer c.mu.Unlock()
 	if report, facts := s.examination.latest(); report != c.report {
 		b := flow.NewBuilder(s.Node.Settings().Account)
+		if viewer, ok := s.Node.(stateViewer); ok {
+			var d *invocation.Directory
+			viewer.View(func(v raftfsm.View) { d = invocation.DirectoryOf(v) })
+			b.FunctionOwner = func(account, name string) string { return d.Owner(new(d.Named(account, name))) }
+		}
 		for _, part := range s.parts {
 			if part.Flow != nil {
 				part.Flow(b, facts)

@@ -1,11 +1,13 @@
 package admin
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 
 	"holdfast.internal/delivery"
 	"holdfast.internal/internal/lib/redact"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/raftfsm"
 )
 
@@ -21,7 +23,7 @@ func (s *server) putSetting(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	name := r.PathValue("name")
-	if err := checkDeliverySetting(name, string(value)); err != nil {
+	if err := checkDeliverySetting(name, string(value), s.Node.Settings().Version); err != nil {
 		s.refuse(w, http.StatusBadRequest, err.Error())
 		return
 	}
@@ -46,10 +48,17 @@ func (s *server) putSetting(w http.ResponseWriter, r *http.Request) {
 }
 
 // checkDeliverySetting validates a delivery setting, which the state machine cannot (see raftfsm.DeliverySettings).
-func checkDeliverySetting(name, value string) error {
+func checkDeliverySetting(name, value string, version uint32) error {
 	settings := raftfsm.DefaultSettings()
 	_ = settings.Set(name, value) // the state machine rejects the values that Set rejects
-	return delivery.Rules(settings.Delivery).Check()
+	d := settings.Delivery
+	if err := delivery.Rules(d).Check(); err != nil {
+		return err
+	}
+	if version < binding.Version && binding.NeedsVersion(d.Functions, d.FunctionTimeout, d.FunctionConcurrency) {
+		return fmt.Errorf("setting %s: an entry with an account or * needs state version %d; upgrade all members, and set state-version-limit to 0 if it is set", name, binding.Version)
+	}
+	return nil
 }
 
 func settingValues(settings raftfsm.Settings) map[string]string {

@@ -63,7 +63,7 @@ func newFunctionRow(list lambdaadmin.FunctionList, name string) functionRow {
 }
 
 // HasOwnEntry reports whether the lambda setting lists exactly this name.
-func (f functionRow) HasOwnEntry() bool { return f.Entry != nil && f.Entry.Name == f.Name }
+func (f functionRow) HasOwnEntry() bool { return f.Entry != nil && f.Entry.Entry == f.Name }
 
 // Path returns the path of the function's page.
 func (f functionRow) Path() string { return functionPath(f.Name) }
@@ -100,7 +100,7 @@ func functionsPage(v *request) error {
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		if row := newFunctionRow(page.FunctionList, name); row.Entry == nil || row.HasOwnEntry() {
+		if row := newFunctionRow(page.FunctionList, name); row.Entry == nil || row.Entry.Name == name {
 			page.Rows = append(page.Rows, row)
 		}
 	}

@@ -140,6 +140,7 @@ var snsTexts = map[sns.Reason]string{
 
 	// Lambda functions, pending deliveries and redrives.
 	sns.ReasonBadFunctionARN:    invalid + "Lambda endpoint ARN",
+	sns.ReasonForeignFunction:   invalid + "Endpoint Reason: the function must be in the subscriber's account, {0}",
 	sns.ReasonUnknownFunction:   invalid + "Endpoint Reason: Holdfast has no URL for the function {0}; add NAME=URL to the lambda setting",
 	sns.ReasonNoSuchJob:         "Pending delivery does not exist",
 	sns.ReasonProtocolHasNoJobs: invalid + "{0} subscriptions have no pending deliveries",

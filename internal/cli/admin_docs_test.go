@@ -99,6 +99,8 @@ var adminBodies = []any{
 	eventsadmin.Matches{},
 	eventsadmin.RuleList{},
 	flow.Map{},
+	lambdaadmin.FunctionDetails{},
+	lambdaadmin.FunctionEnvironment{},
 	lambdaadmin.FunctionList{},
 	scheduleradmin.Schedule{},
 }

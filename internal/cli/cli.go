@@ -37,7 +37,7 @@ type grammar struct {
 	Schedule   eventcmd.ScheduleCommand   `cmd:"" help:"List schedules and manage their deliveries."`
 	Work       workcmd.WorkCommand        `cmd:"" help:"Run a command for each message of a queue."`
 	Settings   clustercmd.SettingsCommand `cmd:"" help:"Show or change cluster-wide settings."`
-	Function   queuecmd.FunctionCommand   `cmd:"" help:"List functions and event source mappings."`
+	Function   queuecmd.FunctionCommand   `cmd:"" help:"Bind functions to URLs, and inspect them and their event source mappings."`
 	Account    iamcmd.AccountCommand      `cmd:"" help:"Manage accounts and their quotas."`
 	User       iamcmd.UserCommand         `cmd:"" help:"Manage the users of an account."`
 	Key        iamcmd.KeyCommand          `cmd:"" help:"Manage access keys."`

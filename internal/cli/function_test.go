@@ -61,7 +61,7 @@ func (s *served) onlyMapping() lambdaadmin.Mapping {
 
 func TestFunctionListSaysWhatToAdd(t *testing.T) {
 	s := serve(t, t.TempDir())
-	checkSaid(t, s.awaitFunctions(""), "holdfast settings set lambda NAME=URL")
+	checkSaid(t, s.awaitFunctions(""), "holdfast function bind NAME URL")
 	checkSaid(t, s.awaitFunctions("", "--json"), `{"functions":[],"mappings":[]}`)
 	command(t, 0, "settings", "set", "lambda", "ship="+s.API, "--admin", s.Admin)
 	checkSaid(t, s.awaitFunctions(""), "ship      30s      32           "+s.API, "No event source mappings")

@@ -56,7 +56,8 @@ func describeAccessEffects(effects admin.AccessEffects) string {
 	return "With access set to enforce, applications must sign requests with a valid access key and the cluster's region.\n" +
 		"Prometheus and commands on other machines need a token or an access key.\n" +
 		section("Deliveries that will stop because no queue policy allows the topic or rule to send", deliveries) +
-		section("Resources that will be disabled because only the cluster's own account may invoke functions", effects.Disabled) +
+		section("Resources that will be disabled because their account has no such function of its own", effects.Disabled) +
+		section("Subscriptions, targets and mappings that will not invoke their function until it is allowed", effects.Invocations) +
 		section("Accounts that have queues or topics, but no user with an active key", effects.Accounts) +
 		section("Queues whose policy will apply to all requests, signed or unsigned", effects.Policies)
 }

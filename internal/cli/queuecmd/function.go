@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -15,14 +16,17 @@ import (
 
 // FunctionCommand is the command holdfast function.
 type FunctionCommand struct {
-	List functionList `cmd:"" help:"List functions, and event source mappings with their running calls and last failure."`
+	List   functionList   `cmd:"" help:"List functions, and event source mappings with their running calls and last failure."`
+	Show   functionShow   `cmd:"" help:"Show a function's URL, limits, role and policy, and the options that have no effect."`
+	Bind   functionBind   `cmd:"" help:"Set the URL of a function, or of all created functions that match a pattern."`
+	Unbind functionUnbind `cmd:"" help:"Remove one entry from the lambda setting."`
 }
 
 type functionList struct {
 	adminclient.OneNode
 	cmdutil.JSONFlag
 	adminclient.StaleFlag
-	Account string `placeholder:"ID" help:"List only event source mappings in this account."`
+	Account string `placeholder:"ID" help:"List only functions and event source mappings in this account."`
 }
 
 func (c *functionList) Run(out *cmdutil.Console) error {
@@ -39,6 +43,12 @@ func (c *functionList) Run(out *cmdutil.Console) error {
 	}
 	table := tabwriter.NewWriter(out.Stdout, 0, 0, 2, ' ', 0)
 	writeFunctions(table, list.Functions)
+	if len(list.Patterns) > 0 {
+		_, _ = fmt.Fprintln(table, "\npattern\turl")
+	}
+	for _, p := range list.Patterns {
+		_, _ = fmt.Fprintf(table, "%s\t%s\n", p.Entry, cmdutil.OneLine(cmdutil.OrDash(p.URL)))
+	}
 	if len(list.Mappings) > 0 {
 		writeMappings(table, list.Mappings)
 	} else if len(list.Functions) > 0 {
@@ -49,13 +59,14 @@ func (c *functionList) Run(out *cmdutil.Console) error {
 
 func writeFunctions(table io.Writer, functions []lambdaadmin.Function) {
 	if len(functions) == 0 {
-		_, _ = fmt.Fprintln(table, "No functions. To add one, run: holdfast settings set lambda NAME=URL")
+		_, _ = fmt.Fprintln(table, "No functions. To add one, run: holdfast function bind NAME URL")
 		return
 	}
-	_, _ = fmt.Fprintln(table, "function\ttimeout\tconcurrency\turl")
+	_, _ = fmt.Fprintln(table, "function\ttimeout\tconcurrency\turl\tstatus")
 	for _, f := range functions {
 		timeout := time.Duration(f.TimeoutMS) * time.Millisecond
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%d\t%s\n", f.Name, timeout, f.Concurrency, cmdutil.OneLine(cmdutil.OrDash(f.URL)))
+		name := strings.TrimPrefix(f.Account+"/"+f.Name, "/")
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\n", name, timeout, f.Concurrency, cmdutil.OneLine(cmdutil.OrDash(f.URL)), f.Status())
 	}
 }
 

@@ -20,7 +20,7 @@ type deliveryFlags struct {
 	SNSDeny        []string      `name:"sns-deny" placeholder:"CIDR" help:"Block deliveries to these networks."`
 	SNSCA          string        `name:"sns-ca" type:"path" placeholder:"FILE" help:"CA certificates to trust for deliveries, in addition to the system's."`
 	SNSProxy       string        `name:"sns-proxy" placeholder:"URL" help:"Proxy for deliveries to HTTP and HTTPS subscriptions."`
-	Lambda         []string      `placeholder:"NAME=URL" help:"Invocation URL of each Lambda function that topics, event source mappings, rules and schedules can call."`
+	Lambda         []string      `placeholder:"NAME=URL" help:"Invocation URL of each Lambda function that topics, event source mappings, rules and schedules can call. NAME may also be ACCOUNT/NAME, or the pattern * or ACCOUNT/*."`
 	SMTP           string        `name:"smtp" placeholder:"URL" help:"SMTP relay for email subscriptions: smtp[s]://[USER:PASSWORD@]HOST[:PORT][?from=ADDRESS]."`
 
 	LambdaTimeout     []cmdutil.FunctionTimeout `default:"30s" placeholder:"[NAME=]DURATION" help:"Timeout of a Lambda invocation, with optional overrides by function name (default: ${default})."`

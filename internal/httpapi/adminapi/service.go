@@ -35,6 +35,9 @@ type Part struct {
 	// Flow adds the service's boxes and arrows to the flow map, for all accounts. facts are those of all services, and
 	// must not be modified.
 	Flow func(b *flow.Builder, facts *trouble.Facts)
+	// Denied lists, each as "ARN: cause", the invocations that enforcing access would stop. It is called while access is
+	// open, with the facts of all services.
+	Denied func(facts *trouble.Facts) []string
 	// Start is called once the port has the parts of all services. Port.Findings must not be called earlier.
 	Start func()
 }

@@ -3,24 +3,34 @@ package awsapi
 import (
 	"strings"
 
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/binding"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 )
 
-// FindFunction returns the entry name in the "lambda" setting that a delivery to arn invokes, and whether that entry
-// exists. Only the text after the first ":function:" is matched. A qualified name without its own entry falls back to
-// the unqualified function.
-func FindFunction(setting, arn string) (name string, found bool) {
-	_, qualified, _ := strings.Cut(arn, ":function:")
-	unqualified, _, _ := strings.Cut(qualified, ":")
-	for item := range strings.SplitSeq(setting, ",") {
-		if name, _, _ = strings.Cut(item, "="); name == qualified {
-			return qualified, true
-		}
-		found = found || name == unqualified
+// FindFunction returns the function that the caller would invoke by an ARN. It catches up with the leader before it
+// reports one without a URL.
+func FindFunction(r *Request, arn string) (invocation.Function, error) {
+	find := func() invocation.Function {
+		d := &invocation.Directory{Settings: r.State.Settings()}
+		r.ViewLocal(func(v raftfsm.View) { d = invocation.DirectoryOf(v) })
+		return d.Find(target.Invoker{Account: r.Caller.Account}, arn)
 	}
-	return unqualified, found
+	if f := find(); f.HasURL() {
+		return f, nil
+	}
+	err := r.State.Sync(r.Context())
+	return find(), err
+}
+
+// ViewLocal reads this node's replica, which may be stale. It does not call read if the broker has no replica.
+func (r *Request) ViewLocal(read func(raftfsm.View)) {
+	if replica, ok := r.server.broker.(viewer); ok {
+		replica.View(read)
+	}
 }
 
 // FunctionARNs returns the function ARNs in account on which an explicit Deny blocks a delivery to arn: the function
@@ -28,7 +38,13 @@ func FindFunction(setting, arn string) (name string, found bool) {
 func FunctionARNs(settings *raftfsm.Settings, account, arn string) []string {
 	_, named, _ := strings.Cut(arn, ":function:")
 	all := []string{settings.ARNs().Function(arns.Key{Account: account, Name: named})}
-	if called, _ := FindFunction(settings.Delivery.Functions, arn); called != named {
+	called, _, qualified := strings.Cut(named, ":")
+	if !qualified {
+		return all
+	}
+	isolated := settings.Access == raftfsm.PoliciesEnforce && account != settings.Account
+	m, _ := binding.Parse(settings.Delivery.Functions).Resolve(binding.Query{Account: account, Name: named, Isolated: isolated})
+	if _, entry := binding.SplitEntry(m.Entry); entry != named {
 		all = append(all, settings.ARNs().Function(arns.Key{Account: account, Name: called}))
 	}
 	return all

@@ -25,6 +25,8 @@ type Query struct {
 	// Isolated is true if an entry must name the account to serve it: access is enforced, and the account is not the
 	// cluster's own.
 	Isolated bool
+	// AnyQualifier lets a qualifier fall back to the URL of a created function too, as it did before that was created.
+	AnyQualifier bool
 }
 
 // Match is the entry that serves a function.
@@ -42,7 +44,7 @@ func (t Table) Resolve(q Query) (Match, bool) {
 		return m, true
 	}
 	name, qualifier, qualified := strings.Cut(q.Name, ":")
-	if q.Created && qualified && qualifier != "$LATEST" {
+	if q.Created && !q.AnyQualifier && qualified && qualifier != "$LATEST" {
 		return Match{}, false
 	}
 	if m, ok := t.exact(q, name); ok || !q.Created {
@@ -50,7 +52,7 @@ func (t Table) Resolve(q Query) (Match, bool) {
 	}
 	for _, entry := range []string{q.Account + "/*", "*"} {
 		if url, ok := t[entry]; ok && (entry != "*" || !q.Isolated || strings.Contains(url, "{account}")) {
-			return Match{entry, strings.NewReplacer("{name}", name, "{account}", q.Account).Replace(url), true}, true
+			return Match{entry, Expand(url, q.Account, name), true}, true
 		}
 	}
 	return Match{}, false

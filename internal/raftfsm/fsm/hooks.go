@@ -27,8 +27,9 @@ type Pauser interface {
 // Enforcer is a State whose resources keep acting on the authorization with which they were created.
 type Enforcer interface {
 	State
-	// Unauthorized returns the resources that must stop if access is enforced. It must change nothing.
-	Unauthorized(ownAccount string) []ResourceID
+	// Unauthorized returns the resources that must stop if access is enforced. hasURL reports whether another
+	// account than ownAccount has a function NAME or NAME:QUALIFIER of its own. It must change nothing.
+	Unauthorized(ownAccount string, hasURL func(account, function string) bool) []ResourceID
 	// Disable stops a resource returned by Unauthorized, in the log entry that turns on enforcement.
 	Disable(e Entry, id ResourceID)
 }

@@ -101,3 +101,8 @@ func (f *Function) Memory() int {
 	const overhead = 1000
 	return overhead + len(f.RoleARN) + 2*len(f.Policy) + len(f.Attributes) + fsm.TagsMemory(f.Tags)
 }
+
+// Same reports, in constant time, whether two results of All are the same list.
+func (l List) Same(other List) bool {
+	return len(l) == len(other) && (len(l) == 0 || &l[0] == &other[0])
+}

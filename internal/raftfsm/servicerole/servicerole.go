@@ -26,8 +26,9 @@ type Assumption struct {
 
 // Result is the outcome of a decision.
 type Result struct {
-	Denial string // why the action is denied, without any user's data other than ARNs; empty if it is allowed
-	Steps  int    // the cost to charge to a log entry, which is the same whether or not the role was cached
+	Denial   string // why the action is denied, without any user's data other than ARNs; empty if it is allowed
+	Explicit bool   // a Deny statement denies the action
+	Steps    int    // the cost to charge to a log entry, which is the same whether or not the role was cached
 }
 
 // Cache holds parsed roles. The zero value is ready to use, and safe for concurrent use.
@@ -116,6 +117,7 @@ func (c *Cache) Decide(a Assumption, resource *policy.Resource, facts policy.Fac
 		v, steps := policy.DecideCounting(policy.Query{Caller: caller, Action: actions[i], Resource: resource, Facts: Facts{a.Scope.Region, a.Now, facts}})
 		if result.Steps += steps; !v.Allowed() {
 			result.Denial = "the role " + a.RoleARN + " is not authorized to perform " + actions[i] + v.Why(actions[i])
+			result.Explicit = v.Reason == policy.IdentityDeny || v.Reason == policy.ResourceDeny || v.OverLimit
 		}
 	}
 	return result

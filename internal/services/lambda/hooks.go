@@ -40,10 +40,11 @@ func (s *State) resume() {
 	}
 }
 
-// Unauthorized implements fsm.Enforcer. Functions have no policies, so while access is enforced,
-// only the cluster's own account may invoke them.
-func (s *State) Unauthorized(ownAccount string) []fsm.ResourceID {
-	return s.selectIDs(func(m *Mapping) bool { return m.Account != ownAccount && m.Enabled && m.Status != Deleting })
+// Unauthorized implements fsm.Enforcer. While access is enforced, an account may invoke only its own functions.
+func (s *State) Unauthorized(ownAccount string, hasURL func(account, function string) bool) []fsm.ResourceID {
+	return s.selectIDs(func(m *Mapping) bool {
+		return m.Account != ownAccount && m.Enabled && m.Status != Deleting && !hasURL(m.Account, m.Function)
+	})
 }
 
 // Disable implements fsm.Enforcer.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
 	"holdfast.internal/pure/clustertime"
@@ -94,13 +95,13 @@ const (
 // Mapping is an event source mapping. Its slices are shared with the state, and must not be changed.
 type Mapping struct {
 	Key
-	// QueueName is the source queue, always in the mapping's own account. Holdfast has no execution roles, so another
-	// account's queue policy would have no principal to grant access to.
+	// QueueName is the source queue, always in the mapping's own account.
 	QueueName string
 	Config
 	Tags []policy.Tag // sorted by key
 	// Writer is the caller who last created or updated the mapping, without that caller's policies. The queue's policy
-	// is evaluated for this identity. Writer is zero for a mapping last written before WriterVersion.
+	// is evaluated for this identity, unless the function has a role.
+	// Writer is zero for a mapping last written before WriterVersion.
 	Writer policy.Identity
 
 	Revision     uint64 // incremented by every change except tagging and CompleteTransition
@@ -116,6 +117,11 @@ func (m Mapping) Queue() sqs.QueueKey { return sqs.QueueKey{Account: m.Account, 
 // FunctionARN returns the ARN of the mapping's function.
 func (m Mapping) FunctionARN(scope arns.Scope) string {
 	return FunctionARN(scope, m.Account, m.Function)
+}
+
+// Invoker returns the mapping as the invoker of its function.
+func (m Mapping) Invoker() target.Invoker {
+	return target.Invoker{Account: m.Account, Predates: m.Writer.ARN == ""}
 }
 
 // Active reports whether the poller may receive messages and start invocations.

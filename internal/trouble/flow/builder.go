@@ -13,6 +13,9 @@ import (
 
 // Builder collects the boxes and arrows of all services, in any order.
 type Builder struct {
+	// FunctionOwner, if set, returns the account to which the function belongs that an account invokes by a name.
+	FunctionOwner func(account, name string) string
+
 	account string
 	graph   *Graph
 	links   map[linkKey]*link
@@ -24,15 +27,24 @@ type linkKey struct {
 	deadLetters bool
 }
 
-// NewBuilder returns an empty Builder. account is the cluster's own, to which all functions belong.
+// NewBuilder returns an empty Builder. account is the cluster's own, to which functions belong by default.
 func NewBuilder(account string) *Builder {
-	return &Builder{account, &Graph{bySubject: map[trouble.Subject]*node{}, incomplete: map[string]bool{}}, map[linkKey]*link{}, nil}
+	return &Builder{account: account, graph: &Graph{bySubject: map[trouble.Subject]*node{}, incomplete: map[string]bool{}}, links: map[linkKey]*link{}}
 }
 
-// Function returns the subject of a function, whose name may include a version or alias.
+// Function returns the subject of a function of the cluster's account, whose name may include a version or alias.
 func (b *Builder) Function(name string) trouble.Subject {
 	name, _, _ = strings.Cut(name, ":")
 	return trouble.Subject{Type: FunctionSubject, Account: b.account, Name: name}
+}
+
+// FunctionOf returns the subject of the function that an account invokes by a name.
+func (b *Builder) FunctionOf(account, name string) trouble.Subject {
+	s := b.Function(name)
+	if b.FunctionOwner != nil {
+		s.Account = b.FunctionOwner(account, name)
+	}
+	return s
 }
 
 // Destination returns the subject of the queue, topic, bus or function with an ARN, or zero for any other text.
@@ -45,7 +57,7 @@ func (b *Builder) Destination(arn string) trouble.Subject {
 	case target.Bus:
 		return trouble.Subject{Type: trouble.BusSubject, Account: to.Account, Name: to.Name}
 	case target.Function:
-		return b.Function(to.Name)
+		return b.FunctionOf(to.Account, to.Name)
 	}
 	return trouble.Subject{}
 }

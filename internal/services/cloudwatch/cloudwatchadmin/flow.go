@@ -40,7 +40,7 @@ func emitterOf(b *flow.Builder, account string, m metricdata.Metric) (resource t
 		case "RuleName":
 			resource = trouble.Subject{Type: trouble.RuleSubject, Account: account, Name: d.Value}
 		case "FunctionName":
-			resource = b.Function(d.Value)
+			resource = b.FunctionOf(account, d.Value)
 		case "EventBusName":
 			bus = d.Value
 		}

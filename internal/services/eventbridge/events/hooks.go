@@ -13,11 +13,13 @@ var _ fsm.Enforcer = (*State)(nil)
 // IsFunction reports whether the target is a function.
 func (t Target) IsFunction() bool { return target.ParseDestination(t.ARN).Kind == target.Function }
 
-// Unauthorized implements fsm.Enforcer. Functions have no resource policies, so while access control is enforced, only
-// the cluster's own account may invoke them.
-func (s *State) Unauthorized(ownAccount string) (ids []fsm.ResourceID) {
+// Unauthorized implements fsm.Enforcer. While access is enforced, an account may invoke only its own functions.
+func (s *State) Unauthorized(ownAccount string, hasURL func(account, function string) bool) (ids []fsm.ResourceID) {
 	for r := range s.rules.All {
-		if r.Bus.Account != ownAccount && r.Enabled() && slices.ContainsFunc(r.Targets, Target.IsFunction) {
+		lacksURL := func(t Target) bool {
+			return t.IsFunction() && !hasURL(r.Bus.Account, target.ParseDestination(t.ARN).Name)
+		}
+		if r.Bus.Account != ownAccount && r.Enabled() && slices.ContainsFunc(r.Targets, lacksURL) {
 			ids = append(ids, r.ResourceID())
 		}
 	}

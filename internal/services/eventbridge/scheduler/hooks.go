@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 )
 
@@ -65,12 +66,13 @@ func (s *State) setPaused(paused bool, schedules []*schedule) {
 	}
 }
 
-// Unauthorized implements fsm.Enforcer. Functions have no resource policies, so while access control is enforced, only
-// the cluster's own account may invoke them.
-func (s *State) Unauthorized(ownAccount string) []fsm.ResourceID {
+// Unauthorized implements fsm.Enforcer. While access is enforced, an account may invoke only its own functions.
+func (s *State) Unauthorized(ownAccount string, hasURL func(account, function string) bool) []fsm.ResourceID {
 	return resourceIDs(s.selectSchedules(
 		func(g *group) bool { return g.enabledFunctions > 0 && g.Account != ownAccount },
-		func(sc *schedule) bool { return sc.function && sc.enabled }))
+		func(sc *schedule) bool {
+			return sc.function && sc.enabled && !hasURL(sc.group.Account, target.ParseDestination(sc.decodeConfig().Target.ARN).Name)
+		}))
 }
 
 // Disable implements fsm.Enforcer.

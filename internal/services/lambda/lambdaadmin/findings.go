@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/target"
@@ -23,17 +24,18 @@ var mappingLimit = adminapi.SharedLimit{
 
 func (s *service) addProblems(facts *trouble.Facts) {
 	facts.Problems = append(facts.Problems, mappingLimit.Problems(s.node.Settings().Version, lambda.Usage(s.mappings()))...)
+	facts.Problems = append(facts.Problems, s.invocationProblems(facts)...)
 	var allowed, idle []lambda.Mapping
 	for _, m := range s.mappings() {
 		if !m.Enabled || m.Status == lambda.Deleting {
 			idle = append(idle, m)
 			continue
 		}
-		switch lambdaworker.Denial(s.node, &m, facts.Now) { // unlike the poller, this also detects a Deny on an empty queue
-		case target.Denied:
-			facts.Problems, idle = append(facts.Problems, denied(m)), append(idle, m)
+		switch effect, role := s.mappingDenial(&m, facts.Now); { // unlike the poller, this also detects a Deny on an empty queue
+		case effect == target.Denied:
+			facts.Problems, idle = append(facts.Problems, denied(m, role)), append(idle, m)
 			continue
-		case target.Exempt:
+		case effect == target.Exempt && !role.Denied():
 			facts.Problems = append(facts.Problems, exempt(m, facts))
 		}
 		allowed = append(allowed, m)
@@ -53,10 +55,14 @@ func showQueue(m lambda.Mapping, site trouble.Site) string {
 	return trouble.CommandLine("holdfast", "queue", "show", "--account", m.Account, "--admin", site.Admin) + " " + trouble.Operand(m.QueueName)
 }
 
-func denied(m lambda.Mapping) trouble.Problem {
+func denied(m lambda.Mapping, role invocation.Denial) trouble.Problem {
 	return trouble.Problem{
 		Kind: "mapping-stalled", Severity: trouble.Warning, Subject: queueSubject(m),
 		Describe: func(site trouble.Site) (string, string) {
+			if role.Denied() {
+				return "The event source mapping does not invoke " + m.Function + ": " + role.String() +
+					" Messages stay in the queue. The mapping's UUID is " + m.UUID + ".", showFunction(m.Account, m.Function, site)
+			}
 			return "The event source mapping does not invoke " + m.Function + ": the queue's policy denies " + deniedCaller(m) +
 				". Messages stay in the queue. Remove the Deny, or update the mapping as a caller who may consume the queue. " +
 				"The mapping's UUID is " + m.UUID + ".", showQueue(m, site)
@@ -113,6 +119,8 @@ func stalled(m lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) (t
 		cause = "the queue does not exist. Create the queue again, or delete the mapping."
 	case stats.Stall == lambdaworker.StallNoURL:
 		cause = "the function has no URL. Add the function in the console or the lambda setting, or delete the mapping."
+	case stats.Stall == lambdaworker.StallHeld:
+		cause = "the function's reserved concurrency is zero. Messages stay in the queue until it is raised or removed."
 	case stats.Stall == lambdaworker.StallUnreachable && now.Sub(since) >= unreachableTimeout:
 		cause = "the function is unreachable. Messages stay in the queue, and the mapping resumes when the function responds."
 	default:

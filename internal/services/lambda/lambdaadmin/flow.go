@@ -3,6 +3,7 @@ package lambdaadmin
 import (
 	"cmp"
 
+	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/internal/trouble/flow"
@@ -15,11 +16,29 @@ type timedStats struct {
 	at    sqs.Time
 }
 
-// addFlow adds the configured functions, and the mappings as arrows.
-func (s *service) addFlow(b *flow.Builder, _ *trouble.Facts) {
-	traffic := s.addMappings(b, s.mappings())
-	for name := range configuredFunctions(s.node.Settings()) {
-		b.AddBox(flow.Box{Subject: b.Function(name), Traffic: traffic[b.Function(name)]})
+// addFlow adds the functions, the mappings as arrows, and the problems of the arrows of denied subscriptions.
+func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
+	mappings := s.mappings()
+	traffic := s.addMappings(b, mappings)
+	for _, f := range allFunctions(s.directory()) {
+		box := flow.Box{Subject: b.FunctionOf(f.Account, f.Name)}
+		if box.Traffic = traffic[box.Subject]; f.Held() {
+			box.Note = string(lambdaworker.StallHeld)
+		}
+		b.AddBox(box)
+	}
+	if !facts.AccessEnforced {
+		return
+	}
+	for _, m := range mappings { // the poller notices a denial only when messages arrive
+		if effect, _ := s.mappingDenial(&m, facts.Now); effect == target.Denied && m.Active() {
+			b.AddArrow(flow.Arrow{From: queueSubject(m), To: b.FunctionOf(m.Account, m.Function), Problem: flow.Denied})
+		}
+	}
+	for _, sub := range s.subscriptions(facts) {
+		if sub.denial.Denied() {
+			b.AddArrow(flow.Arrow{From: trouble.SubjectOfTopic(sub.key.Topic), To: b.Destination(sub.endpoint), Problem: flow.Denied})
+		}
 	}
 }
 
@@ -28,7 +47,7 @@ func (s *service) addMappings(b *flow.Builder, mappings []lambda.Mapping) map[tr
 	latest := cmp.Or(s.latestStats.Load(), &timedStats{})
 	traffic := map[trouble.Subject]flow.Traffic{}
 	for _, m := range mappings {
-		function, active := b.Function(m.Function), m.Enabled && m.Status != lambda.Deleting
+		function, active := b.FunctionOf(m.Account, m.Function), m.Enabled && m.Status != lambda.Deleting
 		arrow := flow.Arrow{From: queueSubject(m), To: function, Off: !active}
 		if active {
 			arrow.Problem = mappingProblem(&m, latest.stats[m.UUID])

@@ -12,7 +12,7 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// FunctionURL is the request of POST and PUT /functions/{name}.
+// FunctionURL is the request of POST and PUT /functions/{name}, and of POST /functions/{name}/bind.
 type FunctionURL struct {
 	URL string `json:"url"`
 }
@@ -58,7 +58,7 @@ func describeFailure(name string, err error) (status int, text string) {
 // checkEntry validates an entry, which the state machine cannot (see raftfsm.DeliverySettings).
 func checkEntry(name, url string) error {
 	if _, err := (delivery.Rules{Functions: name + "=http://localhost"}).ParseFunctions(); err != nil || strings.ContainsAny(name, "=,") {
-		return errors.New("the name must consist of up to 64 letters, digits, hyphens and underscores")
+		return errors.New("the name must consist of up to 64 letters, digits, hyphens and underscores or be *, and may begin with an account ID and a slash")
 	}
 	if strings.Contains(url, ",") {
 		return errors.New("write a comma in the URL as %2C")

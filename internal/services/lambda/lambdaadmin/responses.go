@@ -9,15 +9,59 @@ import (
 // FunctionList is the response of GET /functions.
 type FunctionList struct {
 	Functions []Function `json:"functions"`
+	Patterns  []Pattern  `json:"patterns,omitempty"`
 	MappingList
 }
 
-// Function is an entry of the lambda setting.
+// Function is a function that was created, or that is only an exact entry of the lambda setting.
 type Function struct {
 	Name        string `json:"name"`
-	URL         string `json:"url,omitempty"` // shown only to the operator, with the password masked
-	TimeoutMS   int64  `json:"timeout_ms"`    // timeout of an invocation by a mapping
+	Account     string `json:"account,omitempty"` // omitted for the cluster's own account
+	URL         string `json:"url,omitempty"`     // shown only to the operator, with the password masked
+	TimeoutMS   int64  `json:"timeout_ms"`        // timeout of an invocation by a mapping
 	Concurrency int    `json:"concurrency"`
+	Entry       string `json:"entry,omitempty"`   // the entry of the lambda setting that serves it; omitted if it has no URL
+	Created     bool   `json:"created,omitempty"` // CreateFunction has defined it
+	Held        bool   `json:"held,omitempty"`    // its reserved concurrency is zero, so deliveries wait
+}
+
+// Status says for display what the function is, or why nothing invokes it.
+func (f Function) Status() string {
+	switch {
+	case !f.Created:
+		return "URL only"
+	case f.Entry == "":
+		return "unbound"
+	case f.Held:
+		return "held (reserved concurrency is 0)"
+	}
+	return "created"
+}
+
+// Pattern is an entry of the lambda setting that serves created functions without their own entry.
+type Pattern struct {
+	Entry string `json:"entry"`         // * or ACCOUNT/*
+	URL   string `json:"url,omitempty"` // shown only to the operator, with the password masked
+}
+
+// FunctionDetails is the response of GET /functions/{name}.
+type FunctionDetails struct {
+	Function
+	ARN string `json:"arn"`
+
+	// The definition of a created function. Function has the limits that apply.
+	RoleARN             string   `json:"role_arn,omitempty"`
+	Policy              string   `json:"policy,omitempty"`
+	ConfiguredTimeoutMS int64    `json:"configured_timeout_ms,omitempty"`
+	ReservedConcurrency *int     `json:"reserved_concurrency,omitempty"`
+	OnFailureARN        string   `json:"on_failure_arn,omitempty"`
+	DeadLetterARN       string   `json:"dead_letter_arn,omitempty"`
+	NoEffect            []string `json:"no_effect,omitempty"` // options that are only stored and returned
+}
+
+// FunctionEnvironment is the response of GET /functions/{name}/environment.
+type FunctionEnvironment struct {
+	Variables map[string]string `json:"variables"`
 }
 
 // MappingList is the response of GET /queues/{account}/{name}/mappings.
@@ -58,7 +102,7 @@ type Statistics struct {
 	Failed   uint64 `json:"failed"`
 	Deleted  uint64 `json:"deleted"`
 
-	Stall       string   `json:"stall,omitempty"` // no-url, no-queue, denied or unreachable
+	Stall       string   `json:"stall,omitempty"` // no-url, no-queue, denied, held or unreachable
 	LastFailure *Failure `json:"last_failure"`
 }
 

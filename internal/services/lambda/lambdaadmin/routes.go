@@ -2,76 +2,29 @@ package lambdaadmin
 
 import (
 	"cmp"
-	"iter"
 	"net/http"
 	"slices"
-	"strings"
 
-	"holdfast.internal/delivery"
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
-	"holdfast.internal/raftfsm"
 )
 
 const withheldDetail = "(details require the sqs:ReceiveMessage permission)"
 
 func (s *service) listFunctions(w http.ResponseWriter, r *http.Request) {
 	account := r.FormValue("account")
-	s.port.Respond(w, FunctionList{s.functions(r), s.describe(r, func(m lambda.Mapping) bool {
+	list := s.functions(r, account)
+	list.MappingList = s.describe(r, func(m lambda.Mapping) bool {
 		return (account == "" || m.Account == account) && s.port.Lists(r, queueSubject(m))
-	})})
+	})
+	s.port.Respond(w, list)
 }
 
 func (s *service) listQueueMappings(w http.ResponseWriter, r *http.Request) {
 	s.port.Respond(w, s.describe(r, func(m lambda.Mapping) bool {
 		return m.Account == r.PathValue("account") && m.QueueName == r.PathValue("name")
 	}))
-}
-
-// functions lists the functions that the caller can use. Like all settings, URLs are shown only to the operator: the
-// path or query may contain a token, which is not masked.
-func (s *service) functions(r *http.Request) []Function {
-	settings, list := s.node.Settings(), []Function{}
-	if settings.Access == raftfsm.PoliciesEnforce && !s.port.Sees(r, settings.Account) {
-		return list
-	}
-	parsed, _ := delivery.Rules(settings.Delivery).ParseFunctions() // the setting was validated when it was stored
-	isOperator := s.port.Allows(r, adminapi.Rule{})
-	for name, url := range configuredFunctions(settings) {
-		limits, ok := parsed.Limits(lambda.FunctionARN(settings.ARNs(), settings.Account, name))
-		if !ok {
-			continue
-		}
-		f := Function{Name: name, TimeoutMS: limits.InvokeTimeout.Milliseconds(), Concurrency: limits.Concurrency}
-		if isOperator {
-			f.URL = url
-		}
-		list = append(list, f)
-	}
-	slices.SortFunc(list, func(a, b Function) int { return cmp.Compare(a.Name, b.Name) })
-	return list
-}
-
-// configuredFunctions yields the name and the masked URL of each entry of the lambda setting.
-func configuredFunctions(settings raftfsm.Settings) iter.Seq2[string, string] {
-	return func(yield func(name, url string) bool) {
-		for entry := range strings.SplitSeq(maskedFunctions(settings), ",") {
-			if name, url, ok := strings.Cut(strings.TrimSpace(entry), "="); ok && !yield(name, url) {
-				return
-			}
-		}
-	}
-}
-
-// maskedFunctions returns the lambda setting with its passwords masked, as operators see it.
-func maskedFunctions(settings raftfsm.Settings) string {
-	for _, setting := range settings.List() {
-		if setting.Name == "lambda" {
-			return setting.Value
-		}
-	}
-	return ""
 }
 
 func (s *service) describe(r *http.Request, selects func(lambda.Mapping) bool) MappingList {

@@ -9,11 +9,13 @@ import (
 	"sync/atomic"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
+	"holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/trouble"
@@ -26,6 +28,7 @@ type service struct {
 	node        *cluster.Node
 	port        adminapi.Port
 	poller      *lambdaworker.Poller
+	authorizer  invocation.Authorizer
 	leaderStats func(ctx context.Context, uuids []string) (statsByUUID, error)
 	latestStats atomic.Pointer[timedStats] // fetched for the findings, and reused by the map
 }
@@ -38,15 +41,24 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	}
 	s := &service{node: node, port: port, poller: poller}
 	s.leaderStats = cluster.NewLeaderQuery(node, "lambda.MappingStats", s.localStats)
+	environmentReaders := adminapi.Rule{Target: namedFunction, Actions: []string{adminapi.ActionRead, "lambda:GetFunctionConfiguration"}, Sensitive: true}
 	return adminapi.Part{
 		Routes: []adminapi.Route{
 			adminapi.NewRoute("GET /functions", "ListFunctions", adminapi.Readers(adminapi.QueryAccount), port.WhenReady(s.listFunctions)),
+			adminapi.NewRoute("GET /functions/{name}", "GetFunction", adminapi.Readers(namedFunction), port.WhenReady(s.getFunction)),
+			adminapi.NewRoute("GET /functions/{name}/environment", "GetFunctionEnvironment", environmentReaders, port.WhenReady(s.getEnvironment)),
+			adminapi.NewRoute("POST /functions/{name}/bind", "BindFunction", adminapi.Rule{}, s.changeFunction(binding.Set)),
 			adminapi.NewRoute("POST /functions/{name}", "AddFunction", adminapi.Rule{}, s.changeFunction(binding.Add)),
 			adminapi.NewRoute("PUT /functions/{name}", "UpdateFunction", adminapi.Rule{}, s.changeFunction(binding.Replace)),
 			adminapi.NewRoute("DELETE /functions/{name}", "RemoveFunction", adminapi.Rule{}, s.changeFunction(binding.Remove)),
 			adminapi.NewRoute("GET /queues/{account}/{name}/mappings", "ListQueueMappings",
 				adminapi.Readers(adminapi.PathResource(trouble.QueueSubject)), port.WhenReady(s.listQueueMappings)),
 		},
+		Resources: []adminapi.ResourceType{{
+			Type: flow.FunctionSubject, Lookup: s.lookupFunction,
+			Metric: "holdfast_lambda_findings", MetricHelp: "Active problems found on a function.",
+		}},
+		Denied:  s.wouldBeDenied,
 		FindARN: s.findMapping,
 		Collect: s.collect,
 		Facts:   s.addProblems,

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"holdfast.internal/delivery"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/services/lambda"
 )
@@ -36,18 +35,13 @@ func functionARN(r *awsapi.Request, function string) string {
 	return lambda.FunctionARN(r.Settings.ARNs(), r.Caller.Account, function)
 }
 
-// functionTimeout returns a function's timeout from the cluster settings. Functions have no policies, so while access
-// is enforced, they exist only for the cluster's own account.
+// functionTimeout returns the timeout with which a mapping invokes a function of the caller, and whether it has a URL.
 func functionTimeout(r *awsapi.Request, function string) (timeout time.Duration, exists bool, err error) {
-	if r.Enforced() && r.Caller.Account != r.Settings.Account {
-		return 0, false, nil
-	}
 	if err := r.State.Sync(r.Context()); err != nil { // the command's preconditions do not detect stale settings
 		return 0, false, err
 	}
-	functions, err := delivery.Rules(r.State.Settings().Delivery).ParseFunctions()
-	limits, exists := functions.Limits(functionARN(r, function))
-	return limits.InvokeTimeout, exists, err
+	f, err := awsapi.FindFunction(r, functionARN(r, function))
+	return f.InvokeTimeout, f.HasURL(), err
 }
 
 func ceilSeconds(d time.Duration) int { return int((d + time.Second - 1) / time.Second) }

@@ -132,6 +132,9 @@ func checkRunnable(r *awsapi.Request, queue sqs.QueueKey, function string) error
 	if err != nil {
 		return err
 	}
+	if err := checkExecutionRole(r, queue, function); err != nil {
+		return err
+	}
 	i := slices.IndexFunc(attributes.Attributes, func(a sqs.Attribute) bool { return a.Name == "VisibilityTimeout" })
 	visibility, err := strconv.Atoi(attributes.Attributes[i].Value)
 	if err == nil && time.Duration(visibility)*time.Second < timeout {

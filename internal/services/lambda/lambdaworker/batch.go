@@ -51,7 +51,7 @@ func (b *batch) call(ctx, draining context.Context) verdict {
 		return verdict{}
 	}
 	receipts := b.event.receipts(nil)
-	invocation := delivery.Invocation{Function: b.function.arn, Event: b.event.encode(), TraceID: b.event.traceHeader}
+	invocation := delivery.Invocation{Function: b.function.arn, Callee: b.function.callee, Event: b.event.encode(), TraceID: b.event.traceHeader}
 	timeout, enough := b.timeLeft(receipts[0])
 	if !enough || ctx.Err() != nil || !b.mayCall() {
 		return verdict{deferred: receipts}

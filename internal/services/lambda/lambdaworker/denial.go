@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/lambda"
@@ -14,15 +15,23 @@ import (
 	"holdfast.internal/sqs"
 )
 
-// Replica reads the replicated state. Both a node and its state machine implement it.
-type Replica interface {
-	Resource(raftfsm.ResourceKey) *raftfsm.Resource
-	Identities() *iam.State
-	Settings() raftfsm.Settings
+// Denial returns whether a mapping may consume its queue. If its function was created, the function's role must be
+// allowed, and role says why it is not. Any other mapping, and one that predates functions, is stopped only by an
+// explicit Deny.
+func Denial(a *invocation.Authorizer, v raftfsm.View, m *lambda.Mapping, now sqs.Time) (effect target.Denial, role invocation.Denial) {
+	d, from := invocation.DirectoryOf(v), m.Invoker()
+	f := d.Find(from, m.FunctionARN(d.Settings.ARNs()))
+	if !f.Created || from.Predates {
+		return writerDenial(v, m, now), role
+	}
+	if role = a.Consume(v, now, &f, m.Queue(), lambda.QueueActions); !role.Denied() {
+		return target.NotDenied, role
+	}
+	return target.DenialOf(d.Enforced(), true, false), role
 }
 
-// Denial returns the effect of an explicit Deny in the policy of a mapping's queue. A mapping needs no Allow.
-func Denial(r Replica, m *lambda.Mapping, now sqs.Time) target.Denial {
+// writerDenial returns the effect of an explicit Deny in the policy of a mapping's queue.
+func writerDenial(r raftfsm.View, m *lambda.Mapping, now sqs.Time) target.Denial {
 	queue := r.Resource(raftfsm.QueueResource(m.Queue()))
 	if d := queue.Parsed().Policy; d == nil || !slices.ContainsFunc(d.Statements, func(s policy.Statement) bool { return s.Deny }) {
 		return target.NotDenied
@@ -61,8 +70,11 @@ func facts(region string, now sqs.Time) policy.Context {
 	}
 }
 
-// isDenied reports whether the queue's policy currently denies the mapping access.
+// isDenied reports whether the mapping is currently denied access to its queue.
 func (d *dispatcher) isDenied() bool {
-	node := &d.poller.node
-	return Denial(node.Machine, &d.Mapping, node.Now()) == target.Denied
+	p, effect := d.poller, target.NotDenied
+	if now := p.node.Now(); p.node.Machine.Settings().Access == raftfsm.PoliciesEnforce {
+		p.node.Machine.View(func(v raftfsm.View) { effect, _ = Denial(&p.authorizer, v, &d.Mapping, now) })
+	}
+	return effect == target.Denied
 }

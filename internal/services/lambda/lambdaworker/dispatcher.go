@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -35,7 +36,7 @@ type dispatcher struct {
 
 func (p *Poller) startDispatcher(term context.Context, c config) *dispatcher {
 	m := p.mappings[c.Key]
-	d := &dispatcher{config: c, poller: p, state: m, calls: p.functions[c.functionName()]}
+	d := &dispatcher{config: c, poller: p, state: m, calls: p.functions[c.function.statsName]}
 	m.update(func() {
 		if m.functionARN != c.function.arn {
 			m.functionARN, m.ramp, m.backoff = c.function.arn, ramp{}, backoff{}
@@ -114,6 +115,9 @@ func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
 	case !d.function.hasURL:
 		m.setStall(StallNoURL, node.Now())
 		return untilWoken, q
+	case d.function.held:
+		m.setStall(StallHeld, node.Now())
+		return untilWoken, q
 	case !exists:
 		m.setStall(StallNoQueue, node.Now())
 		return retryInterval, q
@@ -166,10 +170,14 @@ func (d *dispatcher) startBatch(ctx context.Context) {
 	}
 }
 
-// mayCall reports whether a receive or call may start. It checks the replicated revision, because an outdated
+// mayCall reports whether a receive or call may start. It checks the replicated state, because an outdated
 // dispatcher is stopped only some time after the client has received the response to its update.
 func (d *dispatcher) mayCall() bool {
 	var current lambda.Mapping
-	d.poller.node.Machine.View(func(v raftfsm.View) { current, _ = lambda.Lookup(v, d.Key) })
-	return current.Revision == d.Revision && d.poller.node.MayAct() && !d.isDenied()
+	var f invocation.Function
+	d.poller.node.Machine.View(func(v raftfsm.View) {
+		current, _ = lambda.Lookup(v, d.Key)
+		f = invocation.DirectoryOf(v).Find(d.Invoker(), d.function.arn)
+	})
+	return current.Revision == d.Revision && f.Callee == d.function.callee && !f.Held() && d.poller.node.MayAct() && !d.isDenied()
 }

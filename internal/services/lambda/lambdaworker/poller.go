@@ -21,7 +21,9 @@ import (
 	"time"
 
 	"holdfast.internal/delivery"
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
@@ -36,13 +38,14 @@ const maxCommands = 2048
 
 // Poller polls the queues of all event source mappings while its node leads.
 type Poller struct {
-	node     worker.Node
-	memory   *memory
-	commands chan struct{} // semaphore with capacity maxCommands
+	node       worker.Node
+	memory     *memory
+	authorizer invocation.Authorizer
+	commands   chan struct{} // semaphore with capacity maxCommands
 
 	mu        sync.Mutex
 	mappings  map[lambda.Key]*mapping // written only by Serve
-	functions map[string]*callStats   // written only by Serve; keyed by function name without qualifier
+	functions map[string]*callStats   // written only by Serve; keyed like Stats.Functions
 
 	recentCalls map[callKey]uint64 // call counts since takeCalls last ran
 }
@@ -83,7 +86,7 @@ func (p *Poller) Serve(ctx context.Context) {
 	}
 }
 
-// config is one revision of a mapping, together with its function's limits from the cluster settings.
+// config is one revision of a mapping, together with its function's limits.
 type config struct {
 	lambda.Mapping
 	function function
@@ -91,20 +94,21 @@ type config struct {
 
 type function struct {
 	delivery.FunctionLimits
-	arn    string
-	hasURL bool
+	callee       binding.Callee
+	arn          string
+	statsName    string // key in Stats.Functions
+	hasURL, held bool
 }
 
 func (p *Poller) readConfigs() map[lambda.Key]config {
 	var mappings []lambda.Mapping
-	p.node.Machine.View(func(v raftfsm.View) { mappings = lambda.Mappings(v) })
-	settings := p.node.Machine.Settings()
-	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // if the setting is invalid, no function has a URL
+	var directory *invocation.Directory
+	p.node.Machine.View(func(v raftfsm.View) { mappings, directory = lambda.Mappings(v), invocation.DirectoryOf(v) })
 	configs := make(map[lambda.Key]config, len(mappings))
 	for _, m := range mappings {
-		f := function{arn: m.FunctionARN(settings.ARNs())}
-		f.FunctionLimits, f.hasURL = functions.Limits(f.arn)
-		configs[m.Key] = config{m, f}
+		arn := m.FunctionARN(directory.Settings.ARNs())
+		f := directory.Find(m.Invoker(), arn)
+		configs[m.Key] = config{m, function{f.FunctionLimits, f.Callee, arn, directory.Label(&f), f.HasURL(), f.Held()}}
 	}
 	return configs
 }
@@ -118,7 +122,7 @@ func (p *Poller) track(configs map[lambda.Key]config) {
 		if p.mappings[key] == nil {
 			p.mappings[key] = newMapping()
 		}
-		name := c.functionName()
+		name := c.function.statsName
 		if used[name] = true; p.functions[name] == nil {
 			p.functions[name] = newCallStats()
 		}

@@ -13,7 +13,7 @@ import (
 // Stats holds one node's statistics for the mappings that existed when it was last leader, and for their functions.
 type Stats struct {
 	Mappings  map[string]MappingStats  // keyed by mapping UUID
-	Functions map[string]FunctionStats // keyed by function name without qualifier
+	Functions map[string]FunctionStats // keyed by invocation.Directory.Label
 }
 
 // MappingStats are the statistics of one mapping.
@@ -43,6 +43,7 @@ const (
 	StallUnreachable Stall = "unreachable"
 	StallNoQueue     Stall = "no-queue"
 	StallDenied      Stall = "denied"
+	StallHeld        Stall = "held" // the function's reserved concurrency is zero
 )
 
 const (

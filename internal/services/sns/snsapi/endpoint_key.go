@@ -14,12 +14,12 @@ import (
 )
 
 // normalForms returns the normalized spellings of an endpoint, for the condition key policy.NormalEndpoints.
-func normalForms(settings *raftfsm.Settings, protocol sns.Protocol, endpoint string) []string {
+func normalForms(settings *raftfsm.Settings, account string, protocol sns.Protocol, endpoint string) []string {
 	switch protocol {
 	case sns.SQS:
 		return []string{settings.Partition.Normalize(endpoint)}
 	case sns.Lambda:
-		return awsapi.FunctionARNs(settings, settings.Account, endpoint)
+		return awsapi.FunctionARNs(settings, cmp.Or(account, settings.Account), endpoint)
 	case sns.HTTP, sns.HTTPS:
 		if u, err := url.Parse(endpoint); err == nil {
 			return []string{normalizeURL(u)}

@@ -28,7 +28,7 @@ func TestNormalFormsOfAnEndpoint(t *testing.T) {
 		{sns.Email, []string{"Ops@Example.test", "ops@example.test"}},
 		{sns.SMS, []string{"+1-555.0100", "+15550100"}},
 	} {
-		if got := normalForms(&settings, c.protocol, c.want[0]); !slices.Equal(got, c.want[1:]) {
+		if got := normalForms(&settings, settings.Account, c.protocol, c.want[0]); !slices.Equal(got, c.want[1:]) {
 			t.Errorf("got %q, want %q", got, c.want[1:])
 		}
 	}

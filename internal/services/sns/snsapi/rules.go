@@ -34,7 +34,7 @@ func maySubscribe(r *request, action string) error {
 	name, _ := r.In.Text("Protocol")
 	endpoint, _ := r.In.Text("Endpoint")
 	protocol := sns.ParseProtocol(name)
-	r.NoteList(policy.NormalEndpoints, normalForms(&r.Settings, protocol, endpoint))
+	r.NoteList(policy.NormalEndpoints, normalForms(&r.Settings, r.Caller.Account, protocol, endpoint))
 	if err := onTopic(r, action); err != nil || protocol != sns.Lambda {
 		return err
 	}

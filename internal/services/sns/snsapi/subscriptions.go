@@ -35,9 +35,10 @@ func subscribe(r *request) error {
 	if refusal := validateEndpoint(topic, protocol, endpoint); refusal != nil {
 		return refuseTo(r, topic, refusal)
 	}
-	if _, found := awsapi.FindFunction(usableFunctions(r), endpoint); protocol == sns.Lambda && !found {
-		function, _ := sns.FunctionName(endpoint)
-		return refuseTo(r, topic, sns.Invalid(sns.ReasonUnknownFunction, function))
+	if protocol == sns.Lambda {
+		if err := checkFunction(r, topic, endpoint); err != nil {
+			return err
+		}
 	}
 	c := sns.Subscribe{
 		Topic: topic, Subscription: r.Config.NewID(), Protocol: protocol, Endpoint: endpoint,
@@ -59,13 +60,18 @@ func subscribe(r *request) error {
 	return nil
 }
 
-// usableFunctions returns the lambda setting, or "" if the caller may not use functions. A function has no policy and
-// does not confirm subscriptions, so while access is enforced, only the cluster's own account may use functions.
-func usableFunctions(r *request) string {
-	if r.Enforced() && (!r.Caller.Signed || r.Caller.Account != r.Settings.Account) {
-		return ""
+// checkFunction rejects a function that the caller cannot subscribe. Its policy is checked before each delivery instead,
+// because clients add permissions and subscriptions concurrently.
+func checkFunction(r *request, topic sns.TopicKey, arn string) error {
+	switch f, err := awsapi.FindFunction(r, arn); {
+	case err != nil:
+		return err
+	case f.Foreign():
+		return refuseTo(r, topic, sns.Invalid(sns.ReasonForeignFunction, r.Caller.Account))
+	case !f.HasURL() || r.Enforced() && !r.Caller.Signed:
+		return refuseTo(r, topic, sns.Invalid(sns.ReasonUnknownFunction, f.Name))
 	}
-	return r.Settings.Delivery.Functions
+	return nil
 }
 
 func subscriptionARN(r *request, topic sns.TopicKey, id sns.SubscriptionID) string {

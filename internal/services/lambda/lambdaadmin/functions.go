@@ -1,0 +1,170 @@
+package lambdaadmin
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	"holdfast.internal/internal/cluster/invocation"
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/binding"
+	"holdfast.internal/internal/raftfsm/function"
+	"holdfast.internal/internal/trouble/flow"
+	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/trouble"
+)
+
+func (s *service) directory() (d *invocation.Directory) {
+	s.node.View(func(v raftfsm.View) { d = invocation.DirectoryOf(v) })
+	return d
+}
+
+// allFunctions returns the functions that were created, and those that are only an exact entry of the lambda setting.
+func allFunctions(d *invocation.Directory) []invocation.Function {
+	names := map[function.Key]struct{}{} // with qualifiers
+	for _, f := range d.Created {
+		names[f.Key] = struct{}{}
+	}
+	for entry := range binding.Parse(d.Settings.Delivery.Functions) {
+		if account, name := binding.SplitEntry(entry); name != "*" {
+			names[function.Key{Account: cmp.Or(account, d.Settings.Account), Name: name}] = struct{}{}
+		}
+	}
+	all := make([]invocation.Function, 0, len(names))
+	for key := range names {
+		all = append(all, d.Named(key.Account, key.Name))
+	}
+	slices.SortFunc(all, func(a, b invocation.Function) int {
+		return cmp.Or(cmp.Compare(a.Account, b.Account), cmp.Compare(a.Name, b.Name))
+	})
+	return all
+}
+
+func functionSubject(key function.Key) trouble.Subject {
+	return trouble.Subject{Type: flow.FunctionSubject, Account: key.Account, Name: key.Name}
+}
+
+func (s *service) lookupFunction(account, name string) *policy.Resource {
+	return s.node.Resource(raftfsm.KeyOf(function.Key{Account: account, Name: name}.ResourceID())).Parsed()
+}
+
+// visibleURLs returns the entries of the lambda setting with their passwords masked. Like all settings, they are shown
+// only to the operator: the path or query may contain a token, which is not masked.
+func (s *service) visibleURLs(r *http.Request, settings *raftfsm.Settings) binding.Table {
+	for _, setting := range settings.List() {
+		if setting.Name == "lambda" && s.port.Allows(r, adminapi.Rule{}) {
+			return binding.Parse(setting.Value)
+		}
+	}
+	return nil
+}
+
+// functions lists the functions and patterns of an account, or of all if it is empty, that the caller may see.
+func (s *service) functions(r *http.Request, account string) (list FunctionList) {
+	d := s.directory()
+	urls := s.visibleURLs(r, &d.Settings)
+	list.Functions = []Function{}
+	for _, f := range allFunctions(d) {
+		switch {
+		case f.Shared() && !d.Enforced(): // every account can use it
+		case account != "" && f.Account != account, !s.port.Lists(r, functionSubject(f.Key())):
+			continue
+		}
+		list.Functions = append(list.Functions, summarize(d, &f, urls))
+	}
+	for _, entry := range slices.Sorted(maps.Keys(binding.Parse(d.Settings.Delivery.Functions))) {
+		owner, name := binding.SplitEntry(entry)
+		if name == "*" && (owner == "" || cmp.Or(account, owner) == owner && s.port.Sees(r, owner)) {
+			list.Patterns = append(list.Patterns, Pattern{entry, urls[entry]})
+		}
+	}
+	return list
+}
+
+func summarize(d *invocation.Directory, f *invocation.Function, urls binding.Table) Function {
+	summary := Function{
+		Name: f.Name, URL: urls[f.Entry.Entry], TimeoutMS: f.InvokeTimeout.Milliseconds(), Concurrency: f.Concurrency,
+		Entry: f.Entry.Entry, Created: f.Created,
+	}
+	if !f.Shared() && f.Account != d.Settings.Account {
+		summary.Account = f.Account
+	}
+	if f.Entry.Pattern {
+		summary.URL = binding.Expand(summary.URL, f.Account, f.Key().Name)
+	}
+	if f.Held() {
+		summary.Concurrency, summary.Held = 0, true
+	}
+	return summary
+}
+
+// namedFunction is the adminapi.TargetFunc of the routes of one function.
+func namedFunction(r *http.Request, own string) adminapi.Target {
+	f := invocation.Function{}
+	f.Account, f.Name = cmp.Or(r.FormValue("account"), own), r.PathValue("name")
+	return functionSubject(f.Key())
+}
+
+// find returns the function that a request names, or responds that there is none.
+func (s *service) find(w http.ResponseWriter, r *http.Request, d *invocation.Directory) (f invocation.Function, ok bool) {
+	account := cmp.Or(r.FormValue("account"), s.ownAccount(r, d))
+	f = d.Named(account, r.PathValue("name"))
+	if ok = f.Created || f.HasURL(); !ok {
+		s.port.Reject(w, http.StatusNotFound, fmt.Sprintf("function %.200q does not exist in account %.20s", f.Name, account))
+	}
+	return f, ok
+}
+
+// ownAccount returns the account of the calling user, who sees no other, or else the cluster's.
+func (s *service) ownAccount(r *http.Request, d *invocation.Directory) (account string) {
+	account = d.Settings.Account
+	s.port.Allows(r, adminapi.Rule{Target: func(_ *http.Request, own string) adminapi.Target {
+		account = own
+		return adminapi.Account(own)
+	}})
+	return account
+}
+
+func (s *service) getFunction(w http.ResponseWriter, r *http.Request) {
+	d := s.directory()
+	f, ok := s.find(w, r, d)
+	if !ok {
+		return
+	}
+	details := FunctionDetails{Function: summarize(d, &f, s.visibleURLs(r, &d.Settings)), ARN: f.Key().ARN(d.Settings.ARNs())}
+	if created := f.Definition; created != nil {
+		details.RoleARN, details.Policy, details.DeadLetterARN = created.RoleARN, created.Policy, created.DeadLetterARN
+		details.ConfiguredTimeoutMS, details.ReservedConcurrency = created.Timeout.Milliseconds(), created.ReservedConcurrency
+		if created.EventInvoke != nil {
+			details.OnFailureARN = created.EventInvoke.OnFailure
+		}
+		details.NoEffect = hostingOptions(created)
+	}
+	s.port.Respond(w, details)
+}
+
+// hostingOptions returns the names of the options that a function stores only for the clients that set them.
+func hostingOptions(f *function.Function) []string {
+	var members map[string]json.RawMessage
+	_ = json.Unmarshal([]byte(f.Attributes), &members) // the API wrote the object
+	return slices.DeleteFunc([]string{
+		"Runtime", "Handler", "Environment", "Layers", "MemorySize", "EphemeralStorage", "Architectures", "VpcConfig", "FileSystemConfigs",
+		"ImageConfigResponse", "KMSKeyArn", "TracingConfig", "LoggingConfig", "SnapStart",
+	}, func(name string) bool { return members[name] == nil })
+}
+
+func (s *service) getEnvironment(w http.ResponseWriter, r *http.Request) {
+	f, ok := s.find(w, r, s.directory())
+	if !ok {
+		return
+	}
+	var attributes struct{ Environment FunctionEnvironment }
+	if attributes.Environment.Variables = map[string]string{}; f.Created {
+		_ = json.Unmarshal([]byte(f.Definition.Attributes), &attributes) // the API wrote the object
+	}
+	s.port.Respond(w, attributes.Environment)
+}
