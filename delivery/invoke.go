@@ -7,7 +7,7 @@ import (
 
 // invoke posts an event in the format of an asynchronous Lambda Invoke call.
 func (s *sender) invoke(ctx context.Context, r *Request) Result {
-	f := s.functions.find(r.Endpoint)
+	f := s.functions.find(r.Endpoint, r.Callee)
 	if f == nil {
 		result := unknownFunction(r.Endpoint)
 		if r.UnknownIsPermanent {
@@ -15,7 +15,7 @@ func (s *sender) invoke(ctx context.Context, r *Request) Result {
 		}
 		return result
 	}
-	result := f.postEvent(ctx, s.functionPool, r)
+	result := f.postEvent(ctx, s.poolOf(f), r)
 	if f.isBusy(result) {
 		result.Class, result.Detail = Retryable, "the runtime interface emulator is busy with another call"
 	}

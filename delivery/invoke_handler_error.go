@@ -32,7 +32,7 @@ func (f *function) postEvent(ctx context.Context, p *pool, r *Request) Result {
 			*r.ErrorResponse = body.head
 		}
 		return Result{Class: Retryable, Cause: HandlerFailed, Status: result.Status, Detail: excerpt(body.errorDetail())}
-	case r.TimeoutIsHandlerError && result.Cause != Answered && connected.Load() && errors.Is(ctx.Err(), context.DeadlineExceeded):
+	case r.Callee.Created && result.Cause != Answered && connected.Load() && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return Result{Class: Retryable, Cause: HandlerFailed, Detail: "the handler did not finish within the function's timeout"}
 	}
 	return result

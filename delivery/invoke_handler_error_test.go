@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"holdfast.internal/internal/pure/binding"
 )
 
 func TestSendRecognizesHandlerErrors(t *testing.T) {
@@ -37,12 +39,12 @@ func TestSendRecognizesHandlerErrors(t *testing.T) {
 	}
 }
 
-func TestTimeoutIsAHandlerErrorOnRequest(t *testing.T) {
+func TestTimeoutOfACreatedFunctionIsAHandlerError(t *testing.T) {
 	finish := make(chan struct{})
 	defer close(finish)
 	s := startServer(t, func(http.ResponseWriter, *http.Request) { <-finish })
 	r := invocation("f")
-	r.TimeoutIsHandlerError = true
-	c := newClient(t, Rules{Timeout: time.Second, Functions: "f=" + s.URL, FunctionTimeout: "1s"}, Site{})
+	r.Callee = binding.Callee{Query: binding.Query{Name: "f", Created: true}, Timeout: 200 * time.Millisecond}
+	c := newClient(t, Rules{Functions: "f=" + s.URL}, Site{})
 	expect(t, c, r, Result{Retryable, HandlerFailed, 0, "timeout"})
 }

@@ -39,7 +39,7 @@ func (o failureOutlet) Allows(from sns.FailureSender, to target.Destination) (al
 	}
 	key := ResourceKey{Account: to.Account, Name: to.Name, Topic: to.Kind == target.Topic}
 	resource := o.resourceLocked(key)
-	result := o.roles.Decide(servicerole.Assumption{
+	result := o.permissions.roles.Decide(servicerole.Assumption{
 		RoleARN: from.RoleARN, SourceARN: from.FunctionARN, Identities: o.state.identities.State, Scope: o.state.settings.ARNs(), Now: o.state.now,
 	}, resource.Parsed(), nil, sendAction(key.ID()))
 	return result.Denial == "", result.Steps + len(resource.text)/policyBytesPerStep

@@ -11,7 +11,6 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/raftfsm/loss"
-	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
@@ -76,7 +75,6 @@ type Machine struct {
 	resources   sync.Map // ResourceKey to *Resource; caches existing resources; written only under mu
 	signatures  signatures
 	permissions permissions // used only by apply
-	roles       servicerole.Cache
 
 	mu    sync.RWMutex
 	state state

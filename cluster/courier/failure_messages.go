@@ -20,7 +20,7 @@ const maxErrorMessage = 1024
 
 // failure describes an event that a function will not get again.
 type failure struct {
-	call        *sns.Call
+	name        string // of the function, with any qualifier
 	message     *raftfsm.Rendered
 	at          sns.Time
 	condition   string
@@ -42,7 +42,7 @@ func (f *failure) record(functionARN string) *sns.Message {
 		ExecutedVersion string `json:"executedVersion"`
 		FunctionError   string `json:"functionError"`
 	}
-	_, qualifier := splitFunctionARN(f.call.Endpoint)
+	_, qualifier, _ := strings.Cut(f.name, ":")
 	qualifier = cmp.Or(qualifier, "$LATEST")
 	r := struct {
 		Version         string           `json:"version"`

@@ -34,21 +34,18 @@ type failurePolicy struct {
 	targetExpiry sns.Time
 }
 
-// failurePolicyOf returns the policy that applies now, or nil if the call is not to a function.
-func failurePolicyOf(v raftfsm.View, c *sns.Call) *failurePolicy {
-	if c.Protocol != sns.Lambda {
-		return nil
-	}
+// failurePolicy returns the policy that applies now to an attempt that calls a function.
+func (a *attempt) failurePolicy(v raftfsm.View) *failurePolicy {
 	settings := v.Settings()
-	key, _ := splitFunctionARN(c.Endpoint)
+	name, _, _ := strings.Cut(a.callee.Name, ":")
 	p := &failurePolicy{
-		function: function.All(v).Find(key),
+		function: function.All(v).Find(function.Key{Account: a.callee.Account, Name: name}),
 		scope:    settings.ARNs(), minute: settings.Minute, legacy: settings.Version < function.Version,
 		retries: maxHandlerRetries, expiry: clustertime.Never, targetExpiry: clustertime.Never,
 	}
-	since := c.CreatedAt
-	if o := v.Topics().Outbox(c.Subscription); o != nil {
-		since, p.targetExpiry = max(since, o.ResumedAt()), o.Expiry(c.Job)
+	since := a.CreatedAt
+	if o := v.Topics().Outbox(a.Subscription); o != nil {
+		since, p.targetExpiry = max(since, o.ResumedAt()), o.Expiry(a.Job)
 	}
 	if p.function != nil && p.function.EventInvoke != nil {
 		if retries := p.function.EventInvoke.MaxRetries; retries != nil {
@@ -59,12 +56,6 @@ func failurePolicyOf(v raftfsm.View, c *sns.Call) *failurePolicy {
 		}
 	}
 	return p
-}
-
-func splitFunctionARN(text string) (key function.Key, qualifier string) {
-	arn, _ := arns.Parse(text)
-	name, qualifier, _ := strings.Cut(strings.TrimPrefix(arn.Resource, "function:"), ":")
-	return function.Key{Account: arn.Account, Name: name}, qualifier
 }
 
 // condition returns why an event with that many handler errors must not be attempted at a time, or "" if it may be.
@@ -83,7 +74,7 @@ func (d *dispatcher) endIfSpent(ctx context.Context, a *attempt, message *raftfs
 	if a.failures == nil {
 		return false
 	}
-	f := failure{call: &a.Call, message: message, at: d.Now(), invocations: int(a.HandlerErrors)}
+	f := failure{name: a.callee.Name, message: message, at: d.Now(), invocations: int(a.HandlerErrors)}
 	if f.condition = a.failures.condition(f.invocations, f.at); f.condition == "" {
 		return false
 	}
@@ -96,9 +87,9 @@ func (d *dispatcher) endIfSpent(ctx context.Context, a *attempt, message *raftfs
 func (d *dispatcher) handlerFailed(ctx context.Context, a *attempt, message *raftfsm.Rendered, report *sns.Report) {
 	report.Verdict = sns.HandlerError
 	// The function may have changed while its handler ran.
-	d.Machine.View(func(v raftfsm.View) { a.failures = failurePolicyOf(v, &a.Call) })
+	d.Machine.View(func(v raftfsm.View) { a.failures = a.failurePolicy(v) })
 	f := failure{
-		call: &a.Call, message: message, at: d.Now(), invocations: int(a.HandlerErrors) + 1,
+		name: a.callee.Name, message: message, at: d.Now(), invocations: int(a.HandlerErrors) + 1,
 		detail: report.Detail, response: a.errorResponse,
 	}
 	retryAt := f.at.Add(time.Duration(f.invocations) * a.failures.minute)

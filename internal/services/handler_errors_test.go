@@ -200,9 +200,6 @@ func TestHandlerErrorsReachTheFailureDestinations(t *testing.T) {
 		if len(calls) != 3 || calls[1].Sub(calls[0]).Round(time.Second) != time.Minute || calls[2].Sub(calls[1]).Round(time.Second) != 2*time.Minute {
 			n.T.Fatalf("got calls at %v, want three, after one and two minutes", calls)
 		}
-		if !last.TimeoutIsHandlerError {
-			n.T.Error("a created function's timeout is not a handler error")
-		}
 		n.redrive(subscription) // the function's dead letter is not the subscription's
 		time.Sleep(settleTime)
 		n.expectAccounted(0, 0, 0)
@@ -290,9 +287,6 @@ func TestHandlerErrorsOfAFunctionThatWasNotCreated(t *testing.T) {
 			time.Sleep(allRetries)
 			n.expectAccounted(60, 0, 0)
 			n.expectMessages(spareQueue, 20)
-			if n.handler.lastRequest().TimeoutIsHandlerError {
-				n.T.Error("the timeout is a handler error")
-			}
 			n.redrive(subscription)
 			time.Sleep(allRetries)
 			n.expectAccounted(60, 0, 0)
