@@ -159,6 +159,7 @@ func (s *simEventBridge) setUp() error {
 			commands = append(commands, simAddTarget(simRuleKey(events.DefaultBus, r.name), name)...)
 		}
 	}
+	s.bind(commands)
 	return s.load.newClient().runAll(commands...)
 }
 
@@ -191,6 +192,9 @@ func (s *simEventBridge) run(ctx context.Context) {
 		})
 	}
 	repeat(func(c *simClient) { s.scheduleCall(ctx, c) })
+	if s.hasRoles() {
+		repeat(func(c *simClient) { s.changeRole(ctx, c) })
+	}
 	for _, r := range simScheduledRules {
 		repeat(func(c *simClient) { s.changeScheduledRule(ctx, c, r.name, r.restarts) })
 	}

@@ -261,6 +261,7 @@ func (w *simWorld) checkReplay() {
 	})
 	audit.finish()
 	p.run(p.repetitions(log), func(int) {})
+	p.replayEnforced(log)
 	if report, panicked := p.replayed.LastPanic(); panicked {
 		w.failf("a command panicked: %+v", report)
 	}

@@ -26,8 +26,11 @@ func (m *Machine) denies(from target.Sender, to fsm.ResourceID) (denied bool, st
 }
 
 func sendAction(to fsm.ResourceID) string {
-	if to.Type == fsm.Topic {
+	switch to.Type {
+	case fsm.Topic:
 		return "sns:Publish"
+	case fsm.EventBus:
+		return "events:PutEvents"
 	}
 	return "sqs:SendMessage"
 }

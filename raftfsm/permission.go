@@ -1,13 +1,17 @@
 package raftfsm
 
 import (
+	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
-// permissions caches the parsed access policy of each queue.
-type permissions struct{ *policy.Cache }
+// permissions caches the parsed access policy of each queue, and the parsed roles of bound targets.
+type permissions struct {
+	*policy.Cache
+	roles servicerole.Cache // also used by views
+}
 
 // followPolicy parses a queue's policy as soon as a command changes it. Otherwise a publish to many queues would parse
 // all their policies, which takes several times as long as delivering the copies.
@@ -21,7 +25,7 @@ func (m *Machine) followPolicy(index uint64, c sqs.Command) {
 
 // cachePolicies rebuilds the cache of parsed queue policies after the state is replaced.
 func (m *Machine) cachePolicies() {
-	m.permissions.Cache = policy.NewCache()
+	m.permissions = permissions{Cache: policy.NewCache()}
 	for queue, text := range m.state.queues.Policies {
 		m.cachePolicy(m.state.applied, queue, text)
 	}

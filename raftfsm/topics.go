@@ -62,10 +62,13 @@ func (o outlet) permits(topic sns.TopicKey, queue sns.QueueARN) (outcome sns.Out
 func (o outlet) permitsTarget(c *sns.Copy) (outcome sns.Outcome, steps int) {
 	queue := queueKeyOf(c.Queue)
 	var allowed bool
-	if c.Target.CheckPolicy && c.Note == "" {
+	switch isDeadLetter := c.Note != ""; {
+	case c.Target.RoleARN != "" && !isDeadLetter:
+		allowed = true // package sns has called DeniesRole
+	case c.Target.CheckPolicy && !isDeadLetter:
 		text, _ := o.state.queues.Policy(queue)
 		allowed, steps = o.state.maySend(o.permissions.Cache, o.state.now, c.Topic, c.Target.SourceARN, queue, text)
-	} else {
+	default:
 		var denied bool
 		denied, steps = o.denies(c.Target.Sender(), queueID(queue))
 		allowed = !denied

@@ -68,16 +68,18 @@ func deriveMessageID(at *Moment, id SubscriptionID, n uint64) MessageID {
 // deliverToTarget delivers a body, creates a pending delivery for it, or fails it. The caller must check capacity.
 // forwarded means that the body has already passed from one bus to another. A pending delivery counts as Delivered.
 func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targetBody, forwarded bool, left *int) (outcome Outcome) {
-	switch sub.target().destination.Kind {
-	case target.Function:
+	switch kind := sub.target().destination.Kind; {
+	case kind == target.Function:
 		s.keepTarget(t, sub)
 		s.enqueue(at, t, sub, b.record(at, t, "", "", left))
 		return Delivered
-	case target.Queue:
+	case deniesRole(at, sub.target(), b, left):
+		outcome = roleDenied
+	case kind == target.Queue:
 		outcome = s.sendToQueue(at, t, sub, b, left)
-	case target.Topic:
+	case kind == target.Topic:
 		outcome = s.publishToTopic(at, sub, b, left)
-	case target.Bus:
+	case kind == target.Bus:
 		outcome = s.forwardToBus(at, t, sub, b, forwarded, left)
 	}
 	if outcome != Delivered && outcome != Deduplicated {
@@ -90,6 +92,15 @@ func (s *State) deliverToTarget(at *Moment, t *topic, sub *subscription, b *targ
 	t.counters.Delivered++
 	at.Owner.Finished(t.ref(sub), target.Result{Status: target.Delivered})
 	return outcome
+}
+
+func deniesRole(at *Moment, state *targetState, b *targetBody, left *int) bool {
+	if state.RoleARN == "" {
+		return false
+	}
+	denied, steps := at.Owner.DeniesRole(&state.Target, b.text)
+	spend(left, steps)
+	return denied
 }
 
 // failBody fails a delivery that never became a pending delivery, dead-lettering the body if possible.
@@ -151,9 +162,11 @@ func (s *State) publishToTopic(at *Moment, sub *subscription, b *targetBody, lef
 	case b.size() > int(dest.settings.maxSize):
 		return tooLargeForTopic
 	}
-	denied, steps := at.Owner.DeniesPublish(state.Sender(), dest.key.Account, dest.key.Name)
-	if spend(left, steps); denied {
-		return topicDenied
+	if state.RoleARN == "" { // otherwise the sender is the role, which deliverToTarget has authorized
+		denied, steps := at.Owner.DeniesPublish(state.Sender(), dest.key.Account, dest.key.Name)
+		if spend(left, steps); denied {
+			return topicDenied
+		}
 	}
 	scope := arns.Scope{Partition: at.Partition, Region: state.destination.Region}
 	m := b.message(scope.Topic(dest.key))

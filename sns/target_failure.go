@@ -16,6 +16,7 @@ const (
 	functionDenied
 	eventTooOld
 	topicDenied
+	roleDenied
 )
 
 var targetOutcomes = map[Outcome]string{
@@ -32,6 +33,7 @@ var targetOutcomes = map[Outcome]string{
 	functionDenied: "function denied the request",
 	eventTooOld:    "maximum event age exceeded",
 	topicDenied:    "denied by the topic's policy",
+	roleDenied:     "denied because the target's role does not exist, does not trust the service, or lacks permission",
 }
 
 // errorCode returns EventBridge's ERROR_CODE for a delivery to a target that failed with this outcome.
@@ -39,7 +41,7 @@ func (o Outcome) errorCode() string {
 	switch o {
 	case QueueGone, QueueElsewhere, destinationGone, functionGone:
 		return "NO_RESOURCE"
-	case QueueDenied, topicDenied, functionDenied:
+	case QueueDenied, topicDenied, functionDenied, roleDenied:
 		return "NO_PERMISSIONS"
 	case invalidInput:
 		return "INVALID_JSON"

@@ -71,6 +71,8 @@ func newBuses(t *testing.T) *buses {
 	}
 }
 
+func (*buses) DeniesRole(*target.Target, []byte) (bool, int) { return false, 0 }
+
 func (*buses) DeniesPublish(target.Sender, string, string) (bool, int) { return false, 0 }
 func (*buses) Exists(g target.Group) bool                              { return g.Name != "missing" }
 func (*buses) ValidText(body []byte) bool                              { return utf8.Valid(body) }

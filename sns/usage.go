@@ -145,7 +145,7 @@ func (s *State) countSubscription(t *topic, sub *subscription, n int) {
 		if !state.transient {
 			return
 		}
-		memory += moreMemory + len(state.SourceARN) + len(state.DeadLetterARN)
+		memory += moreMemory + len(state.SourceARN) + len(state.DeadLetterARN) + len(state.RoleARN)
 	}
 	s.setUsage(t, ofSubscriptions, t.charged[ofSubscriptions].Plus(usage.Amount{Count: 1, Memory: memory}.Times(n)))
 }

@@ -45,6 +45,7 @@ var targetRules = []struct {
 }{
 	{targetDenied, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Denied && !t.Idle }, (*Report).describeDenied},
 	{targetDenied, withDenial(target.Denied), describeDenial(target.Denied)},
+	{targetDenied, withDeniedRole, (*Report).describeDeniedRole},
 	{denyNotApplied, withDenial(target.Exempt), describeDenial(target.Exempt)},
 	{targetGone, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Gone && inUse(t) }, (*Report).describeGone},
 	{deadLetterQueueGone, func(t *targetfacts.Target) (string, bool) { return t.DeadLetterARN, t.DeadLetterGone && inUse(t) }, (*Report).describeDeadLetterGone},
@@ -92,6 +93,18 @@ func (*Report) describeDenied(sh shell, _ sns.TopicKey, t *targetfacts.Target) (
 	queue := queueOf(t.ARN).Name
 	return fmt.Sprintf("The queue %q has no policy that allows messages from the rule, so deliveries to it fail. "+
 		"Allow sqs:SendMessage for the service events.amazonaws.com with the aws:SourceArn %s.", queue, t.SourceARN), sh.on("queue", "show", queue)
+}
+
+func withDeniedRole(t *targetfacts.Target) (string, bool) {
+	if !t.RoleDenied {
+		return "", false
+	}
+	return t.RoleARN + " " + t.ARN, inUse(t)
+}
+
+func (*Report) describeDeniedRole(sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
+	return fmt.Sprintf("Deliveries to %s fail, because %s. Change the role or its policies, or give the target another role.", t.ARN, t.RoleDenial),
+		sh.listTargets(SubjectOfSource(t.SourceARN))
 }
 
 // deniedBy returns the ARN of the destination, or else of the dead-letter queue, whose policy has a Deny with the given

@@ -19,6 +19,17 @@ type AccessEffects struct {
 	Accounts   []string          `json:"accounts_without_keys"`
 	Policies   []string          `json:"queues_with_policies"`         // each as ACCOUNT/NAME
 	Disabled   []string          `json:"disabled_resources,omitempty"` // ARNs of resources that would be disabled
+
+	DeniedTargets []DeniedTarget `json:"denied_targets,omitempty"`
+	// TargetsIncomplete means that there are too many rules or schedules to check them all for DeniedTargets.
+	TargetsIncomplete bool `json:"targets_incomplete,omitempty"`
+}
+
+// DeniedTarget is the target of a rule or schedule whose role could not deliver if access were enforced.
+type DeniedTarget struct {
+	SourceARN string `json:"source_arn"` // ARN of the rule or schedule
+	ARN       string `json:"arn"`
+	Reason    string `json:"reason"`
 }
 
 // StoppedDelivery is a delivery route that enforcing access would stop, because its target queue has no policy.
@@ -35,7 +46,22 @@ func (s *server) getAccessEffects(w http.ResponseWriter, r *http.Request) {
 		s.refuseCondition(w, err)
 		return
 	}
+	if !effects.Enforced {
+		s.addDeniedTargets(&effects)
+	}
 	s.respond(w, effects)
+}
+
+// addDeniedTargets uses the health check's facts, which are read in steps, because there may be a million schedules.
+func (s *server) addDeniedTargets(effects *AccessEffects) {
+	for _, g := range s.stateFacts(s.Node.Now()).Targets {
+		effects.TargetsIncomplete = effects.TargetsIncomplete || g.Incomplete
+		for _, t := range g.Targets {
+			if t.RoleDenial != "" && !t.Idle {
+				effects.DeniedTargets = append(effects.DeniedTargets, DeniedTarget{t.SourceARN, t.ARN, t.RoleDenial})
+			}
+		}
+	}
 }
 
 func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {

@@ -120,7 +120,7 @@ func (s *server) permitSubscriptionRedrive(r *http.Request, start sns.StartRedri
 		if err := s.permitUser(r, c, destinationOf(t.DeadLetterARN), adminapi.ActionAdmin, actionReceive); err != nil {
 			return nil, err
 		}
-		if err := s.permitDestination(r, c, t.ARN); err != nil {
+		if err := cmp.Or(s.permitDestination(r, c, t.ARN), s.permitRole(r, c, t)); err != nil {
 			return nil, err
 		}
 	}
@@ -154,6 +154,22 @@ func (s *server) permitDestination(r *http.Request, c caller, arn string) error 
 	withoutPolicy := *resource
 	withoutPolicy.Policy = nil
 	return cmp.Or(s.permitUser(r, c, to, adminapi.ActionAdmin), s.rejectDenied(r, c, sendActions[kind], &withoutPolicy))
+}
+
+// permitRole checks that the user may pass the role of a bound target, which a redrive makes the service assume.
+func (s *server) permitRole(r *http.Request, c caller, t target.Target) error {
+	const action = "iam:PassRole"
+	if t.RoleARN == "" || s.Node.Settings().Access != raftfsm.PoliciesEnforce {
+		return nil
+	}
+	role := &policy.Resource{ARN: t.RoleARN, Account: c.user.Account}
+	if stored := c.state.RoleByARN(t.RoleARN); stored != nil {
+		role.Tags = policy.Tags(stored.Tags)
+	}
+	if v := s.decide(c.state, c.user, action, role, append(awsapi.PassRoleKeys(t.SourceARN), s.requestFacts(r)...)); !v.Allowed() {
+		return refusef(http.StatusForbidden, "%s", s.explain(c.user, action, role, v))
+	}
+	return nil
 }
 
 // destinationOf returns the queue, topic or bus that an ARN of a target names.

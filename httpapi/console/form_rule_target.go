@@ -34,7 +34,8 @@ var ruleTargetGroups = []fieldGroup{
 	}},
 	{Legend: "Access", Folded: true, Fields: []field{{
 		Name: "UseRole", Label: "Deliver with a role", Kind: checkboxField, Parameter: true, Default: "true",
-		Help: "Without a role (RoleArn), a queue's policy may have to allow the rule. An explicit Deny applies either way.",
+		Help: "Keeps the target's role (RoleArn), or sets a placeholder. A real role needs permission to send. Without a role, a queue's policy " +
+			"may have to allow the rule. An explicit Deny applies either way.",
 	}}},
 }
 

@@ -11,8 +11,8 @@ import (
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
-// placeholderRole is the RoleArn of new targets. Holdfast has no roles, but a schedule must name one, and a rule's
-// target that has one needs no Allow in its queue's policy.
+// placeholderRole is the RoleArn of new targets. The role need not exist: a schedule must name one, and a rule's
+// target with a placeholder needs no Allow in its queue's policy.
 const placeholderRole = "role/holdfast-console"
 
 // The fields that the targets of rules and schedules have in common.

@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/internal/services/eventbridge/events"
 )
 
-// defaultRole is a placeholder. Holdfast has no roles, but a schedule must name one, and a rule's target
-// that has one needs no Allow in its queue's policy.
+// defaultRole is a placeholder. The role need not exist: a schedule must name one, and a rule's target
+// with a placeholder needs no Allow in its queue's policy.
 const defaultRole = "role/holdfast-resources"
 
 // destination is where a rule or a schedule delivers, unless the file gives ARNs.

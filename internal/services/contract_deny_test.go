@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -76,11 +77,14 @@ func denyContracts() map[string]denyContract {
 		"cloudwatch": {deliveries: alarmPaths()},
 		"logs":       {},
 		"events": {
-			append(targetPaths("rule", "events", (*denyNode).patternRule, (*denyNode).putEvent), targetPaths("scheduled rule", "events", (*denyNode).scheduledRule, aMinute)...),
+			slices.Concat(
+				targetPaths("rule", "events", (*denyNode).patternRule, (*denyNode).putEvent), targetPaths("scheduled rule", "events", (*denyNode).scheduledRule, aMinute),
+				boundTargetPaths("rule", "events", (*denyNode).patternRule, (*denyNode).putEvent), boundTargetPaths("scheduled rule", "events", (*denyNode).scheduledRule, aMinute),
+			),
 			[]functionPath{{"rule", func(n *denyNode, arn string) error { return n.patternRule(arn, "") }, (*denyNode).putEvent}},
 		},
 		"scheduler": {
-			targetPaths("schedule", "scheduler", (*denyNode).schedule, aMinute),
+			append(targetPaths("schedule", "scheduler", (*denyNode).schedule, aMinute), boundTargetPaths("schedule", "scheduler", (*denyNode).schedule, aMinute)...),
 			[]functionPath{{"schedule", func(n *denyNode, arn string) error { return n.schedule(arn, "") }, aMinute}},
 		},
 		"pipes": {},
@@ -258,6 +262,7 @@ const settleTime = 3 * time.Second
 type denyNode struct {
 	*admintest.Node
 	as        httpapi.Principal
+	role      string                  // the RoleArn of the targets that it writes
 	calls     *atomic.Int64           // invocations of all Lambda functions
 	lastTrace *atomic.Pointer[string] // trace header of the latest asynchronous invocation
 	machine   *raftfsm.Machine
@@ -266,7 +271,7 @@ type denyNode struct {
 
 func runDenyNode(t *testing.T, name string, version uint32, test func(*denyNode)) {
 	t.Run(name, func(t *testing.T) {
-		n, all := &denyNode{as: httpapi.Principal{Account: account}, calls: new(atomic.Int64), lastTrace: new(atomic.Pointer[string])}, services.All()
+		n, all := &denyNode{as: httpapi.Principal{Account: account}, role: placeholderRole, calls: new(atomic.Int64), lastTrace: new(atomic.Pointer[string])}, services.All()
 		for _, s := range all {
 			for i, create := range s.Workers {
 				s.Workers[i] = func(node worker.Node) worker.Worker { return create(n.withFakeFunctions(node)) }
@@ -445,7 +450,7 @@ func (n *denyNode) scheduledRule(arn, deadLetterARN string) error {
 }
 
 func (n *denyNode) rule(rule eventbridge.PutRuleInput, arn, deadLetterARN string) error {
-	client, t := eventbridge.NewFromConfig(n.SDKConfig(n.as)), eventtypes.Target{Id: new("t"), Arn: &arn, RoleArn: new(placeholderRole)}
+	client, t := eventbridge.NewFromConfig(n.SDKConfig(n.as)), eventtypes.Target{Id: new("t"), Arn: &arn, RoleArn: &n.role}
 	if rule.Name = new("source"); deadLetterARN != "" {
 		t.DeadLetterConfig = &eventtypes.DeadLetterConfig{Arn: &deadLetterARN}
 	}
@@ -455,7 +460,7 @@ func (n *denyNode) rule(rule eventbridge.PutRuleInput, arn, deadLetterARN string
 }
 
 func (n *denyNode) schedule(arn, deadLetterARN string) error {
-	client, t := scheduler.NewFromConfig(n.SDKConfig(n.as)), &schedulertypes.Target{Arn: &arn, RoleArn: new(placeholderRole), Input: new("{}")}
+	client, t := scheduler.NewFromConfig(n.SDKConfig(n.as)), &schedulertypes.Target{Arn: &arn, RoleArn: &n.role, Input: new("{}")}
 	if deadLetterARN != "" {
 		t.DeadLetterConfig = &schedulertypes.DeadLetterConfig{Arn: &deadLetterARN}
 	}

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
@@ -43,6 +44,9 @@ func writeTarget(w io.Writer, indent string, t targetadmin.Target) {
 	line := func(format string, args ...any) {
 		_, _ = fmt.Fprintln(w, indent+cmdutil.OneLine(fmt.Sprintf(format, args...)))
 	}
+	if role := roleText(t); role != "" {
+		line("role: %s", role)
+	}
 	if t.DeadLetterARN != "" {
 		line("dead-letter queue: %s", t.DeadLetterARN)
 	}
@@ -60,6 +64,14 @@ func writeTarget(w io.Writer, indent string, t targetadmin.Target) {
 	if f := t.LastFailure; f != nil {
 		line("last failure, %s: %s", cmdutil.TimeText(f.AtMS), f)
 	}
+}
+
+// roleText returns a target's role, marked if it is a placeholder, or "" if it has none.
+func roleText(t targetadmin.Target) string {
+	if t.RoleIsPlaceholder {
+		return strings.TrimSpace(t.RoleARN + " (placeholder)")
+	}
+	return t.RoleARN
 }
 
 func timeOrDash(ms int64) string {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"strings"
 	"text/tabwriter"
 
 	"holdfast.internal/internal/cli/cmdutil"
@@ -57,7 +58,7 @@ func writeSchedules(table io.Writer, schedules []scheduleradmin.Schedule) {
 		_, _ = fmt.Fprintln(table, "no schedules")
 		return
 	}
-	_, _ = fmt.Fprintln(table, "account\tgroup\tname\tstate\tschedule\tnext\tlast outcome\ttarget")
+	_, _ = fmt.Fprintln(table, "account\tgroup\tname\tstate\tschedule\tnext\tlast outcome\ttarget\trole")
 	for _, s := range schedules {
 		last, when := "-", s.Expression
 		if s.Last != nil {
@@ -66,12 +67,14 @@ func writeSchedules(table io.Writer, schedules []scheduleradmin.Schedule) {
 		if s.TimeZone != "" && s.TimeZone != "UTC" {
 			when += " " + s.TimeZone
 		}
+		role := roleText(s.Target)
+		role = role[strings.LastIndexByte(role, '/')+1:] // the name suffices, and keeps the table narrow
 		destination := cmdutil.OneLine(s.Target.ARN)
 		if s.Withheld {
 			destination = withheld
 		}
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", s.Account, s.Group, s.Name, cmdutil.OrDash(s.State),
-			cmdutil.OneLine(cmdutil.OrDash(when)), timeOrDash(s.NextMS), last, destination)
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", s.Account, s.Group, s.Name, cmdutil.OrDash(s.State),
+			cmdutil.OneLine(cmdutil.OrDash(when)), timeOrDash(s.NextMS), last, destination, cmdutil.OneLine(cmdutil.OrDash(role)))
 	}
 	for _, s := range schedules {
 		if s.Target.Subscription != "" || s.Target.Problem != "" && s.NextMS != 0 {

@@ -17,7 +17,7 @@ func (r *Request) PassRole(roleARN, resourceARN string) (*iam.Role, error) {
 		return role, err
 	}
 	resource := policy.Resource{ARN: role.ARNIn(r.Settings.Partition), Account: role.Account, Tags: policy.Tags(role.Tags)}
-	withKeys := func(request policy.Facts) policy.Facts { return passRoleFacts{request, resourceARN} }
+	withKeys := func(request policy.Facts) policy.Facts { return passRoleFacts{request, PassRoleKeys(resourceARN)} }
 	if err := r.Authorize("iam:PassRole", &resource, withKeys); err != nil {
 		return nil, err
 	}
@@ -37,20 +37,22 @@ func (r *Request) findRole(arn string) (*iam.Role, error) {
 	return r.decision.roles.RoleByARN(arn), nil
 }
 
-// passRoleFacts adds the condition keys of iam:PassRole to those of a request.
-type passRoleFacts struct {
-	request     policy.Facts
-	resourceARN string
+// PassRoleKeys returns the condition keys of iam:PassRole for a role that is passed to a resource.
+func PassRoleKeys(resourceARN string) policy.Context {
+	resource, _ := arns.Parse(resourceARN)
+	return policy.Context{
+		{Key: "iam:PassedToService", Value: resource.Service + "." + arns.Default.Domain()},
+		{Key: "iam:AssociatedResourceArn", Value: resourceARN},
+	}
 }
+
+// passRoleFacts adds the result of PassRoleKeys to the condition keys of a request.
+type passRoleFacts struct{ request, own policy.Facts }
 
 // Values implements policy.Facts.
 func (f passRoleFacts) Values(key string) []string {
-	switch key {
-	case "iam:passedtoservice":
-		resource, _ := arns.Parse(f.resourceARN)
-		return []string{resource.Service + "." + arns.Default.Domain()}
-	case "iam:associatedresourcearn":
-		return []string{f.resourceARN}
+	if values := f.own.Values(key); values != nil {
+		return values
 	}
 	return f.request.Values(key)
 }

@@ -17,6 +17,9 @@ type Owner interface {
 	Drained(r Ref) (remove bool)
 	// DeniesPublish reports whether a topic's policy explicitly denies a sender, and how many steps evaluation took.
 	DeniesPublish(from Sender, account, topic string) (denied bool, steps int)
+	// DeniesRole reports whether a bound target's role may not send a body to its queue, topic or bus, and how many
+	// steps evaluation took.
+	DeniesRole(t *Target, body []byte) (denied bool, steps int)
 	// ValidText is sqs.ValidText, which package sns cannot import.
 	ValidText(body []byte) bool
 }

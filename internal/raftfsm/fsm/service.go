@@ -113,8 +113,11 @@ type Entry interface {
 	// Denies reports whether the policy of a queue or topic explicitly denies a sender. A service must call it before
 	// sending with Apply. For the targets of internal topics, package sns makes the call.
 	Denies(from target.Sender, to ResourceID) bool
-	// DenialSteps returns a running total of the work done by Denies, in the unit of sns.MaxSteps. Only the difference
-	// between two calls within one entry is the same on all replicas.
+	// DeniesRole reports whether a bound target's role may not send a body to its queue, topic or bus. Package sns makes
+	// this check for each delivery, so a service needs it only to look ahead.
+	DeniesRole(t *target.Target, body []byte) bool
+	// DenialSteps returns a running total of the work done by Denies and DeniesRole, in the unit of sns.MaxSteps. Only the
+	// difference between two calls within one entry is the same on all replicas.
 	DenialSteps() int
 	// Store keeps a body, which must not change afterward, and returns its number.
 	Store(body []byte) uint64
@@ -129,10 +132,11 @@ type Entry interface {
 // ResourceType numbers a type of resource in the log. A number is never reused.
 type ResourceType byte
 
-// The resource types of SQS and SNS.
+// The resource types that deliveries are authorized against.
 const (
-	Queue ResourceType = 0
-	Topic ResourceType = 1
+	Queue    ResourceType = 0
+	Topic    ResourceType = 1
+	EventBus ResourceType = 4
 )
 
 // ResourceID names a resource.

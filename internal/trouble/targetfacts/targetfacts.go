@@ -28,6 +28,12 @@ type Target struct {
 	// queue's policy must allow the rule, which Denied covers.
 	Denial, DeadLetterDenial target.Denial
 
+	RoleARN string // the role that the target is bound to, if any
+	// RoleDenial says why that role cannot deliver to the destination, and RoleDenied that access is enforced, so
+	// deliveries fail.
+	RoleDenial string
+	RoleDenied bool
+
 	Subscribed bool // the target has a subscription; a schedule has one only while needed
 	Paused     bool
 	Pending    int    // number of pending deliveries

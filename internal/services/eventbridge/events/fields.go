@@ -52,7 +52,7 @@ func ruleConfigFields(f *fields.Walk, c RuleConfig) RuleConfig {
 
 func targetConfigFields(f *fields.Walk, c TargetConfig) TargetConfig {
 	c.ID = f.Text(c.ID)
-	c.RoleARN = f.Text(c.RoleARN)
+	c.GivenRoleARN = f.Text(c.GivenRoleARN)
 	c.Spec = target.SpecFields(f, c.Spec)
 	c.HasMaxRetries = f.Bool(c.HasMaxRetries)
 	c.HasMaxAge = f.Bool(c.HasMaxAge)

@@ -55,7 +55,7 @@ type RuleConfig struct {
 	Pattern, Schedule string // at least one of the two is set
 	State             RuleState
 	Description       string
-	RoleARN           string // stored and returned, but has no effect
+	RoleARN           string // stored and returned, but has no effect: as in AWS, only a target's own role is assumed
 }
 
 // Rule is a rule with its targets. Its slices are shared with the state, and must not be changed.

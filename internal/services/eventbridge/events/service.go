@@ -1,6 +1,8 @@
 package events
 
 import (
+	"slices"
+
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/services/eventbridge/timer"
@@ -11,7 +13,7 @@ const Name = target.Events
 
 // The types of the service's resources.
 const (
-	BusType  fsm.ResourceType = 4
+	BusType                   = fsm.EventBus
 	RuleType fsm.ResourceType = 5
 )
 
@@ -55,8 +57,13 @@ func describe(command any) (info fsm.CommandInfo) {
 		info.Resource = c.ResourceID()
 	}
 	switch c := command.(type) {
-	case CreateBus, PutRule, PutTargets:
+	case CreateBus, PutRule:
 		info.Grows = true
+	case PutTargets:
+		info.Grows = true
+		if slices.ContainsFunc(c.Targets, func(t TargetConfig) bool { return t.RoleARN != "" }) {
+			info.Since = target.RoleVersion
+		}
 	case TagBus:
 		info.Grows = len(c.Set) > 0
 	case TagRule:

@@ -38,7 +38,7 @@ var (
 		Config: events.RuleConfig{Pattern: shopPattern, Schedule: "rate(1 minute)", State: events.EnabledWithCloudTrail, Description: "rule", RoleARN: "role"},
 	}
 	fullTarget = events.TargetConfig{
-		ID: "full", RoleARN: "role", HasMaxRetries: true, HasMaxAge: true,
+		ID: "full", GivenRoleARN: "role", HasMaxRetries: true, HasMaxAge: true,
 		Spec:  target.Spec{ARN: queuePrefix + "missing", DeadLetterARN: queuePrefix + "q", GroupID: "g", MaxAgeSeconds: 61, MaxRetries: 2, CheckPolicy: true},
 		Input: eventrule.InputConfig{Kind: eventrule.Template, Text: `{"n":<n>}`, Paths: []eventrule.NamedPath{{Name: "n", Path: "$.detail.n"}}},
 	}

@@ -13,8 +13,8 @@ import (
 
 // TargetConfig is a target's configuration, as supplied to PutTargets.
 type TargetConfig struct {
-	ID      string
-	RoleARN string // only affects Spec.CheckPolicy, which is set if there is no role
+	ID           string
+	GivenRoleARN string // the request's RoleArn, which is a placeholder unless Spec.RoleARN is set
 	target.Spec
 	HasMaxRetries, HasMaxAge bool // whether the request set Spec.MaxRetries and Spec.MaxAgeSeconds explicitly
 	Input                    eventrule.InputConfig

@@ -36,7 +36,7 @@ func (r *Rule) memory() int {
 	}
 	for i := range r.Targets {
 		t := &r.Targets[i]
-		n += targetOverhead + len(t.ID) + len(t.RoleARN) + len(t.ARN) + len(t.DeadLetterARN) + len(t.GroupID) + t.input.Size()
+		n += targetOverhead + len(t.ID) + len(t.GivenRoleARN) + len(t.RoleARN) + len(t.ARN) + len(t.DeadLetterARN) + len(t.GroupID) + t.input.Size()
 	}
 	return n
 }

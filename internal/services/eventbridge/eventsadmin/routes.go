@@ -90,7 +90,11 @@ func (s *service) describeRule(r *http.Request, rule *inspectedRule) Rule {
 		described.NextMS = int64(rule.Due)
 	}
 	for i, t := range rule.Targets {
-		described.Targets = append(described.Targets, Target{t.ID, rule.conditions[i].Describe(s.port, r)})
+		d := rule.conditions[i].Describe(s.port, r)
+		if d.RoleARN == "" && t.GivenRoleARN != "" {
+			d.RoleARN, d.RoleIsPlaceholder = t.GivenRoleARN, true
+		}
+		described.Targets = append(described.Targets, Target{t.ID, d})
 	}
 	return described
 }

@@ -91,8 +91,8 @@ func checkFunctionTargets(r *awsapi.Request) error {
 // later, so it has values that match no allowlist of sources or detail types.
 var forwardedEvent = targetapi.Event{Source: "*", DetailType: "*", Forwarded: true}
 
-// mayPutTargets authorizes PutTargets. It also requires permission to send to each target and dead-letter queue,
-// because the caller's permissions are not checked at delivery time.
+// mayPutTargets authorizes PutTargets. It also requires permission to pass each target's role or else to send to its
+// destination, and to send to its dead-letter queue, because the caller's permissions are not checked at delivery time.
 func mayPutTargets(r *awsapi.Request, action string) error {
 	c, err := readPutTargets(inputOf(r))
 	if err != nil {
@@ -104,6 +104,9 @@ func mayPutTargets(r *awsapi.Request, action string) error {
 	}
 	r.NoteList("events:targetarn", arns)
 	if err := onSubject(r, action); err != nil {
+		return err
+	}
+	if err := bindTargets(r, &c); err != nil {
 		return err
 	}
 	for _, t := range c.Targets {

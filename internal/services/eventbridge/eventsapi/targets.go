@@ -51,12 +51,12 @@ func requireItems(in input, member string, items int) {
 // readTarget reads one of the request's targets. An error from in.Err takes precedence over the returned error.
 func readTarget(in input, item awsshape.Input) (events.TargetConfig, error) {
 	item.Require("Id", "Arn")
-	t := events.TargetConfig{ID: item.Matching("Id", 1, maxName, namePattern), RoleARN: item.Text("RoleArn", 1, maxARN)}
+	t := events.TargetConfig{ID: item.Matching("Id", 1, maxName, namePattern), GivenRoleARN: item.Text("RoleArn", 1, maxARN)}
 	given := readSpec(item)
 	t.HasMaxRetries, t.HasMaxAge = given.MaxRetries != nil, given.MaxAgeSeconds != nil
 	var specErr, inputErr error
 	t.Spec, specErr = targetapi.Parse(given, in.scope, in.account)
-	t.CheckPolicy = t.RoleARN == ""
+	t.CheckPolicy = t.GivenRoleARN == ""
 	t.Input, inputErr = readInput(item, t.ID)
 	if t.Input.Kind != eventrule.WholeEvent && target.ParseDestination(t.ARN).Kind == target.Bus {
 		inputErr = validationError("Modifying the input for target %s is not supported. An event bus gets the whole event.", t.ID)
@@ -91,6 +91,9 @@ func putTargets(r *awsapi.Request) error {
 	if err != nil {
 		return err
 	}
+	if err := bindTargets(r, &c); err != nil {
+		return err
+	}
 	for _, t := range c.Targets {
 		input, _ := eventrule.Compile(t.Input) // readInput has validated it
 		if err := r.RequireVersion(input.Since()); err != nil {
@@ -101,6 +104,16 @@ func putTargets(r *awsapi.Request) error {
 		}
 	}
 	return changeTargets(r, c)
+}
+
+func bindTargets(r *awsapi.Request, c *events.PutTargets) error {
+	for i := range c.Targets {
+		t := &c.Targets[i]
+		if err := targetapi.Bind(r, &t.Spec, t.GivenRoleARN, c.ARN(r.Settings.ARNs())); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // removeTargets ignores Force, as deleteRule does.
@@ -156,7 +169,7 @@ func listTargetsByRule(r *awsapi.Request) error {
 func writeTarget(out awsshape.Output, t events.TargetConfig) {
 	out.Text("Id", t.ID)
 	out.Text("Arn", t.ARN)
-	out.OptionalText("RoleArn", t.RoleARN)
+	out.OptionalText("RoleArn", t.GivenRoleARN)
 	writeInput(out, t.Input)
 	if t.GroupID != "" {
 		out.Structure("SqsParameters", func() { out.Text("MessageGroupId", t.GroupID) })

@@ -42,7 +42,7 @@ func (s *schedule) decodeConfig() Config {
 }
 
 func outcomeFields(f *fields.Walk, o Outcome) Outcome {
-	return Outcome{o.Time.Walk(f), fields.UpTo(f, o.Result, Panicked), sns.Outcome(f.Byte(byte(o.Cause)))}
+	return Outcome{o.Time.Walk(f), fields.UpTo(f, o.Result, AwaitingRole), sns.Outcome(f.Byte(byte(o.Cause)))}
 }
 
 func groupFields(f *fields.Walk, g Group) Group {

@@ -119,10 +119,24 @@ func (s *State) fire(e fsm.Entry, c Fire, bodies [][]byte) {
 			s.postpone(sc, Throttled, e.Now())
 		case f.Action == timer.Reschedule:
 			s.advance(e, sc, sc.earliest, f.Next)
+		case sc.awaitsRole(e, payload):
+			s.postpone(sc, AwaitingRole, e.Now())
 		default:
 			s.deliver(e, sc, f, payload)
 		}
 	}
+}
+
+// roleGrace is how long after a schedule was written a denied occurrence waits instead of failing. A rate() schedule is
+// due at once, and Terraform attaches a role's policies concurrently with creating the schedule.
+const roleGrace = time.Minute
+
+func (s *schedule) awaitsRole(e fsm.Entry, payload []byte) bool {
+	if s.function || e.Now() >= s.modified.Add(roleGrace) { // denied invocations are retried anyway
+		return false
+	}
+	spec := s.decodeConfig().Target
+	return spec.RoleARN != "" && e.DeniesRole(new(targetOf(e.ARNs(), s.key(), spec)), payload)
 }
 
 func (s *State) deliver(e fsm.Entry, sc *schedule, f timer.Firing, payload []byte) {

@@ -8,7 +8,7 @@ import (
 // Result is the delivery status of an occurrence. Its numeric values are persisted.
 type Result uint8
 
-// The results. After Throttled, Unreadable, Invalid or Panicked, the occurrence is still due.
+// The results. After Throttled, Unreadable, Invalid, Panicked or AwaitingRole, the occurrence is still due.
 const (
 	None         Result = iota
 	Pending             // the target function has not accepted the delivery yet
@@ -20,10 +20,12 @@ const (
 	Unreadable          // the leader cannot read the schedule's Details
 	Invalid             // the leader cannot evaluate the schedule
 	Panicked            // firing the schedule caused a panic
+	AwaitingRole        // the schedule's role is denied, and the schedule was written less than roleGrace ago
 )
 
 var resultNames = [...]string{
 	"", "pending", "delivered", "dead-lettered", "lost", "dropped", "throttled", "unreadable", "invalid", "internal error",
+	"waiting for its role's permissions",
 }
 
 func (r Result) String() string { return resultNames[r] }

@@ -63,6 +63,9 @@ func describe(command any) (info fsm.CommandInfo) {
 		if c.Target.Universal.Set {
 			info.Since = target.UniversalVersion
 		}
+		if c.Target.RoleARN != "" {
+			info.Since = target.RoleVersion
+		}
 	case Fire:
 		info.Bodies, info.Since = timer.Batch(c).Bodies(), timer.Batch(c).Since()
 		info.Grows, info.Accepted = info.Bodies > 0, true

@@ -8,6 +8,8 @@ import (
 
 	"holdfast.internal/internal/services/eventbridge/scheduler"
 	"holdfast.internal/internal/services/eventbridge/targetadmin"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
 )
 
 // visibleGroups yields the groups at or after first that the caller may see, filtered by the ?account= parameter.
@@ -69,6 +71,9 @@ func (s *service) describe(r *http.Request, sc *inspectedSchedule) Schedule {
 		return d
 	}
 	d.Expression, d.TimeZone, d.Target = sc.Expression, sc.Zone, sc.condition.Describe(s.port, r)
+	if d.Target.RoleARN == "" { // every schedule names a role
+		d.Target.RoleARN, d.Target.RoleIsPlaceholder = s.placeholderRole(&sc.Schedule), true
+	}
 	d.StartMS, d.EndMS = int64(sc.Start), int64(sc.End)
 	switch {
 	case !sc.Enabled:
@@ -86,6 +91,22 @@ func (s *service) describe(r *http.Request, sc *inspectedSchedule) Schedule {
 		d.Last = new(describeOutcome(sc.Last))
 	}
 	return d
+}
+
+// placeholderRole returns the RoleArn in a schedule's stored details, or "" if this node cannot read them.
+func (s *service) placeholderRole(sc *scheduler.Schedule) string {
+	var fetch raftfsm.Fetch
+	var found bool
+	s.node.View(func(v raftfsm.View) { fetch, found = v.Body(sc.Revision, sqs.Copy{}) })
+	if !found {
+		return ""
+	}
+	body, err := fetch()
+	if err != nil {
+		return ""
+	}
+	details, _ := scheduler.ParseDetails(body)
+	return details.RoleARN
 }
 
 func describeOutcome(o scheduler.Outcome) Outcome {

@@ -42,14 +42,18 @@ func mayListGroups(r *awsapi.Request, action string) error {
 	})
 }
 
-// mayPutSchedule authorizes creating or updating a schedule. It also requires permission to send to the target and the
-// dead-letter queue, because the caller's permissions are not checked at delivery time.
+// mayPutSchedule authorizes creating or updating a schedule. It also requires permission to pass the role or else to
+// send to the destination, and to send to the dead-letter queue, because the caller's permissions are not checked at
+// delivery time.
 func mayPutSchedule(r *awsapi.Request, action string) error {
 	d, err := inputOf(r).definition()
 	if err != nil {
 		return awsapi.OnNothing(r, action)
 	}
 	if err := onSubject(r, action); err != nil {
+		return err
+	}
+	if err := targetapi.Bind(r, &d.config.Target, d.details.RoleARN, d.details.ARN); err != nil {
 		return err
 	}
 	return targetapi.Authorize(r, d.config.Target, targetapi.Event{Source: d.details.Source, DetailType: d.details.DetailType})

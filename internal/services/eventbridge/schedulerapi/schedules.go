@@ -36,6 +36,10 @@ func putSchedule(r *awsapi.Request) error {
 	if !c.Update {
 		c.Token = in.token(d.clientToken, d.config, d.details, d.enabled)
 	}
+	// The token does not cover the binding, so a retry is recognized even if the role was created in between.
+	if err := targetapi.Bind(r, &c.Target, d.details.RoleARN, d.details.ARN); err != nil {
+		return err
+	}
 	body := scheduler.AppendDetails(nil, d.details)
 	c.Size = len(body)
 	_, err = awsapi.Do[any](r, c, body)

@@ -49,7 +49,7 @@ func deliveryProblem(t *targetfacts.Target) string {
 		return ""
 	case t.Gone:
 		return flow.Missing
-	case t.Denied, t.Denial == target.Denied:
+	case t.Denied, t.RoleDenied, t.Denial == target.Denied:
 		return flow.Denied
 	case t.Paused:
 		return flow.Paused

@@ -49,9 +49,13 @@ func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target
 		Subscribed: subscribed, Paused: d.Paused, Pending: d.Jobs, Failures: d.Failures,
 		Gone: !in.exists(v, t.ARN), DeadLetterGone: t.DeadLetterARN != "" && !in.exists(v, t.DeadLetterARN),
 	}}
-	if to := target.ParseDestination(t.ARN); t.CheckPolicy && to.Kind == target.Queue && !c.Gone {
+	switch to := target.ParseDestination(t.ARN); {
+	case t.RoleARN != "":
+		c.RoleARN, c.RoleDenial = t.RoleARN, v.RoleDenial(in.now, &t)
+		c.RoleDenied = c.RoleDenial != "" && v.Settings().Access == raftfsm.PoliciesEnforce
+	case t.CheckPolicy && to.Kind == target.Queue && !c.Gone:
 		c.Denied = !v.AllowsRule(in.policies, in.now, topic, t.SourceARN, sqs.QueueKey{Account: to.Account, Name: to.Name})
-	} else {
+	default:
 		c.Denial = in.denial(v, t.Sender(), t.ARN)
 	}
 	c.DeadLetterDenial = in.denial(v, t.Sender(), t.DeadLetterARN)
@@ -95,6 +99,10 @@ type Target struct {
 	DeadLetterARN string `json:"dead_letter_arn,omitempty"`
 	Problem       string `json:"problem,omitempty"` // why every delivery fails
 
+	RoleARN string `json:"role_arn,omitempty"`
+	// RoleIsPlaceholder means that no such role existed when the target was written, so deliveries do not use it.
+	RoleIsPlaceholder bool `json:"role_is_placeholder,omitempty"`
+
 	Paused      bool     `json:"paused"`
 	Pending     int      `json:"pending"` // number of pending deliveries
 	LastFailure *Failure `json:"last_failure,omitempty"`
@@ -123,9 +131,12 @@ func (f *Failure) String() string {
 // Describe converts c to an API response. The caller of r must be allowed to read the target's rule or schedule.
 func (c *Condition) Describe(port adminapi.Port, r *http.Request) Target {
 	t := Target{Subscription: c.subscriptionARN, ARN: c.ARN, DeadLetterARN: c.DeadLetterARN, Paused: c.Paused, Pending: c.Pending}
+	t.RoleARN = c.RoleARN
 	switch {
 	case c.Gone:
 		t.Problem = "the target does not exist"
+	case c.RoleDenied:
+		t.Problem = c.RoleDenial
 	case c.Denied:
 		t.Problem = "the queue's policy does not allow the rule"
 	case c.Denial == target.Denied:

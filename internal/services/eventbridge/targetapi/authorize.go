@@ -34,14 +34,38 @@ func (e *Event) Values(key string) []string {
 	return []string{value}
 }
 
-// Authorize checks that the caller has the permissions that AWS requires of the target's role: delivering to the
-// destination and to the dead-letter queue. t must come from Parse. If the destination is an event bus, event describes
-// what the bus will receive.
-func Authorize(r *awsapi.Request, t target.Spec, event Event) error {
-	if err := mayDeliver(r, t.ARN, &event); err != nil || t.DeadLetterARN == "" {
+// Bind binds a target of the rule or schedule sourceARN to the role that roleARN names, if that role exists, and
+// authorizes passing it. An action and its Rule must both call Bind, which gives them the same result.
+func Bind(r *awsapi.Request, t *target.Spec, roleARN, sourceARN string) error {
+	role, err := r.PassRole(roleARN, sourceARN)
+	if role != nil {
+		t.RoleARN = role.ARNIn(r.Settings.Partition)
+	}
+	return err
+}
+
+// Authorize checks that the caller may deliver to a target's dead-letter queue and, unless the target is bound to a
+// role, to its destination. t must come from Parse and Bind. If the destination is an event bus, event describes what
+// the bus will receive.
+func Authorize(r *awsapi.Request, t target.Spec, event Event) (err error) {
+	switch {
+	case t.RoleARN == "":
+		err = mayDeliver(r, t.ARN, &event)
+	case target.ParseDestination(t.ARN).Kind == target.Function:
+		err = mayUseFunctions(r)
+	}
+	if err != nil || t.DeadLetterARN == "" {
 		return err
 	}
 	return mayDeliver(r, t.DeadLetterARN, &event)
+}
+
+// mayUseFunctions also applies to bound targets, because an account can give its own roles any permission.
+func mayUseFunctions(r *awsapi.Request) error {
+	if r.Caller.Account != r.Settings.Account { // functions have no policies
+		return awsapi.AccessDenied.With("While access is enforced, only the cluster's own account can have a function as a target.")
+	}
+	return nil
 }
 
 func mayDeliver(r *awsapi.Request, arn string, event *Event) error {
@@ -55,8 +79,8 @@ func mayDeliver(r *awsapi.Request, arn string, event *Event) error {
 		defer r.NoteEntry(nil)
 		return r.AuthorizeResource("events:PutEvents", raftfsm.KeyOf(events.BusKey{Account: d.Account, Name: d.Name}.ResourceID()), false)
 	}
-	if r.Caller.Account != r.Settings.Account { // functions have no policies
-		return awsapi.AccessDenied.With("While access is enforced, only the cluster's own account can have a function as a target.")
+	if err := mayUseFunctions(r); err != nil {
+		return err
 	}
 	// Normalize the ARN, so that a Deny on the function matches whichever partition the request used.
 	function := policy.Resource{ARN: r.Settings.Partition.Normalize(arn), Account: r.Caller.Account}
