@@ -13,13 +13,25 @@ const AccessSetting = "access"
 
 // AccessEffects is the response to GET /settings/access/effects: what setting access to enforce would change.
 type AccessEffects struct {
-	Enforced    bool              `json:"enforced"`  // access is already enforced, so nothing would change
-	Obstacles   []string          `json:"obstacles"` // reasons why the change would be rejected
-	Deliveries  []StoppedDelivery `json:"stopped_deliveries"`
-	Accounts    []string          `json:"accounts_without_keys"`
-	Policies    []string          `json:"queues_with_policies"`         // each as ACCOUNT/NAME
-	Disabled    []string          `json:"disabled_resources,omitempty"` // ARNs of resources that would be disabled
-	Invocations []string          `json:"denied_invocations,omitempty"` // each as "ARN: cause"
+	Enforced   bool              `json:"enforced"`  // access is already enforced, so nothing would change
+	Obstacles  []string          `json:"obstacles"` // reasons why the change would be rejected
+	Deliveries []StoppedDelivery `json:"stopped_deliveries"`
+	Accounts   []string          `json:"accounts_without_keys"`
+	Policies   []string          `json:"queues_with_policies"`         // each as ACCOUNT/NAME
+	Disabled   []string          `json:"disabled_resources,omitempty"` // ARNs of resources that would be disabled
+
+	DeniedTargets []DeniedTarget `json:"denied_targets,omitempty"`
+	// TargetsIncomplete means that there are too many rules or schedules to check them all for DeniedTargets.
+	TargetsIncomplete bool `json:"targets_incomplete,omitempty"`
+	// DeniedInvocations lists, each as "ARN: cause", the subscriptions, targets and mappings whose function would not be invoked.
+	DeniedInvocations []string `json:"denied_invocations,omitempty"`
+}
+
+// DeniedTarget is the target of a rule or schedule whose role could not deliver if access were enforced.
+type DeniedTarget struct {
+	SourceARN string `json:"source_arn"` // ARN of the rule or schedule
+	ARN       string `json:"arn"`
+	Reason    string `json:"reason"`
 }
 
 // StoppedDelivery is a delivery route that enforcing access would stop, because its target queue has no policy.
@@ -36,7 +48,28 @@ func (s *server) getAccessEffects(w http.ResponseWriter, r *http.Request) {
 		s.refuseCondition(w, err)
 		return
 	}
+	if !effects.Enforced {
+		s.addDeniedTargets(&effects)
+	}
 	s.respond(w, effects)
+}
+
+// addDeniedTargets uses the health check's facts, which are read in steps, because there may be a million schedules.
+func (s *server) addDeniedTargets(effects *AccessEffects) {
+	facts := s.stateFacts(s.Node.Now())
+	for _, part := range s.parts {
+		if part.Denied != nil {
+			effects.DeniedInvocations = append(effects.DeniedInvocations, part.Denied(&facts)...)
+		}
+	}
+	for _, g := range facts.Targets {
+		effects.TargetsIncomplete = effects.TargetsIncomplete || g.Incomplete
+		for _, t := range g.Targets {
+			if t.RoleDenial != "" && !t.Idle {
+				effects.DeniedTargets = append(effects.DeniedTargets, DeniedTarget{t.SourceARN, t.ARN, t.RoleDenial})
+			}
+		}
+	}
 }
 
 func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
@@ -60,20 +93,7 @@ func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
 	for _, queue := range found.Policies {
 		effects.Policies = append(effects.Policies, queue.Account+"/"+queue.Name)
 	}
-	if !effects.Enforced {
-		effects.Invocations = s.deniedInvocations()
-	}
 	return effects, nil
-}
-
-func (s *server) deniedInvocations() (lines []string) {
-	facts := s.stateFacts(s.Node.Now())
-	for _, part := range s.parts {
-		if part.Denied != nil {
-			lines = append(lines, part.Denied(&facts)...)
-		}
-	}
-	return lines
 }
 
 // maySetAccess reports whether the access setting may be changed, and writes an error response if not. These checks

@@ -30,7 +30,11 @@ type functionShow struct {
 
 func (c *functionShow) get(out *cmdutil.Console, part string, result any) error {
 	account, name := binding.SplitEntry(c.Name)
-	target := adminclient.URL(c.Admin) + "/functions/" + url.PathEscape(name) + part + c.Query(url.Values{"account": {cmp.Or(account, c.Account)}})
+	account, err := adminclient.AccountOr(out, c.Admin, cmp.Or(account, c.Account), c.StaleFlag)
+	if err != nil {
+		return err
+	}
+	target := adminclient.URL(c.Admin) + "/functions/" + url.PathEscape(account) + "/" + url.PathEscape(name) + part + c.Query(url.Values{})
 	return adminclient.Call(out.Ctx, http.MethodGet, target, nil, adminclient.ReadTimeout, result)
 }
 

@@ -7,9 +7,11 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/internal/trouble/flow"
@@ -103,30 +105,19 @@ func summarize(d *invocation.Directory, f *invocation.Function, urls binding.Tab
 }
 
 // namedFunction is the adminapi.TargetFunc of the routes of one function.
-func namedFunction(r *http.Request, own string) adminapi.Target {
-	f := invocation.Function{}
-	f.Account, f.Name = cmp.Or(r.FormValue("account"), own), r.PathValue("name")
-	return functionSubject(f.Key())
+func namedFunction(r *http.Request, _ string) adminapi.Target {
+	name, _, _ := strings.Cut(r.PathValue("name"), ":")
+	return functionSubject(function.Key{Account: r.PathValue("account"), Name: name})
 }
 
 // find returns the function that a request names, or responds that there is none.
 func (s *service) find(w http.ResponseWriter, r *http.Request, d *invocation.Directory) (f invocation.Function, ok bool) {
-	account := cmp.Or(r.FormValue("account"), s.ownAccount(r, d))
-	f = d.Named(account, r.PathValue("name"))
-	if ok = f.Created || f.HasURL(); !ok {
-		s.port.Reject(w, http.StatusNotFound, fmt.Sprintf("function %.200q does not exist in account %.20s", f.Name, account))
+	account, name := r.PathValue("account"), r.PathValue("name")
+	f = d.Named(account, name)
+	if ok = arns.IsAccountID(account) && (f.Created || f.HasURL()); !ok {
+		s.port.Reject(w, http.StatusNotFound, fmt.Sprintf("function %.200q does not exist in account %.20q", name, account))
 	}
 	return f, ok
-}
-
-// ownAccount returns the account of the calling user, who sees no other, or else the cluster's.
-func (s *service) ownAccount(r *http.Request, d *invocation.Directory) (account string) {
-	account = d.Settings.Account
-	s.port.Allows(r, adminapi.Rule{Target: func(_ *http.Request, own string) adminapi.Target {
-		account = own
-		return adminapi.Account(own)
-	}})
-	return account
 }
 
 func (s *service) getFunction(w http.ResponseWriter, r *http.Request) {

@@ -44,7 +44,7 @@ type Pattern struct {
 	URL   string `json:"url,omitempty"` // shown only to the operator, with the password masked
 }
 
-// FunctionDetails is the response of GET /functions/{name}.
+// FunctionDetails is the response of GET /functions/{account}/{name}.
 type FunctionDetails struct {
 	Function
 	ARN string `json:"arn"`
@@ -59,7 +59,7 @@ type FunctionDetails struct {
 	NoEffect            []string `json:"no_effect,omitempty"` // options that are only stored and returned
 }
 
-// FunctionEnvironment is the response of GET /functions/{name}/environment.
+// FunctionEnvironment is the response of GET /functions/{account}/{name}/environment.
 type FunctionEnvironment struct {
 	Variables map[string]string `json:"variables"`
 }

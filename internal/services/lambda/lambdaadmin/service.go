@@ -45,8 +45,8 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 	return adminapi.Part{
 		Routes: []adminapi.Route{
 			adminapi.NewRoute("GET /functions", "ListFunctions", adminapi.Readers(adminapi.QueryAccount), port.WhenReady(s.listFunctions)),
-			adminapi.NewRoute("GET /functions/{name}", "GetFunction", adminapi.Readers(namedFunction), port.WhenReady(s.getFunction)),
-			adminapi.NewRoute("GET /functions/{name}/environment", "GetFunctionEnvironment", environmentReaders, port.WhenReady(s.getEnvironment)),
+			adminapi.NewRoute("GET /functions/{account}/{name}", "GetFunction", adminapi.Readers(namedFunction), port.WhenReady(s.getFunction)),
+			adminapi.NewRoute("GET /functions/{account}/{name}/environment", "GetFunctionEnvironment", environmentReaders, port.WhenReady(s.getEnvironment)),
 			adminapi.NewRoute("POST /functions/{name}/bind", "BindFunction", adminapi.Rule{}, s.changeFunction(binding.Set)),
 			adminapi.NewRoute("POST /functions/{name}", "AddFunction", adminapi.Rule{}, s.changeFunction(binding.Add)),
 			adminapi.NewRoute("PUT /functions/{name}", "UpdateFunction", adminapi.Rule{}, s.changeFunction(binding.Replace)),
