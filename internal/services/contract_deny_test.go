@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -24,6 +25,7 @@ import (
 	"holdfast.internal/delivery"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/internal/cluster/worker"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/services"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/testutil/admintest"
@@ -52,8 +54,7 @@ type deliveryPath struct {
 	sparedIfPredating bool                  // the Deny does not apply to resources written under state version 5, which ignored it
 }
 
-// functionPath is one way to attach a Lambda function. Functions have no resource policy, so the Deny is in the
-// caller's policy.
+// functionPath is one way to attach a Lambda function. The Deny is in the caller's policy.
 type functionPath struct {
 	name   string
 	attach func(n *denyNode, arn string) error
@@ -76,11 +77,14 @@ func denyContracts() map[string]denyContract {
 		"cloudwatch": {deliveries: alarmPaths()},
 		"logs":       {},
 		"events": {
-			append(targetPaths("rule", "events", (*denyNode).patternRule, (*denyNode).putEvent), targetPaths("scheduled rule", "events", (*denyNode).scheduledRule, aMinute)...),
+			slices.Concat(
+				targetPaths("rule", "events", (*denyNode).patternRule, (*denyNode).putEvent), targetPaths("scheduled rule", "events", (*denyNode).scheduledRule, aMinute),
+				boundTargetPaths("rule", "events", (*denyNode).patternRule, (*denyNode).putEvent), boundTargetPaths("scheduled rule", "events", (*denyNode).scheduledRule, aMinute),
+			),
 			[]functionPath{{"rule", func(n *denyNode, arn string) error { return n.patternRule(arn, "") }, (*denyNode).putEvent}},
 		},
 		"scheduler": {
-			targetPaths("schedule", "scheduler", (*denyNode).schedule, aMinute),
+			append(targetPaths("schedule", "scheduler", (*denyNode).schedule, aMinute), boundTargetPaths("schedule", "scheduler", (*denyNode).schedule, aMinute)...),
 			[]functionPath{{"schedule", func(n *denyNode, arn string) error { return n.schedule(arn, "") }, aMinute}},
 		},
 		"pipes": {},
@@ -257,18 +261,21 @@ const settleTime = 3 * time.Second
 // denyNode is a node that enforces access policies, plus the principal that calls it. Its functions always succeed.
 type denyNode struct {
 	*admintest.Node
-	as        httpapi.Principal
-	calls     *atomic.Int64           // invocations of all Lambda functions
-	lastTrace *atomic.Pointer[string] // trace header of the latest asynchronous invocation
-	handler   *fakeHandler            // serves throwingFunction
-	machine   *raftfsm.Machine
-	response  string // latest response, which may report a denial in addition to the findings
+	as         httpapi.Principal
+	role       string                  // the RoleArn of the targets that it writes
+	calls      *atomic.Int64           // invocations of all Lambda functions
+	lastTrace  *atomic.Pointer[string] // trace header of the latest asynchronous invocation
+	lastCallee *atomic.Pointer[binding.Callee]
+	handler    *fakeHandler // serves throwingFunction
+	machine    *raftfsm.Machine
+	response   string // latest response, which may report a denial in addition to the findings
 }
 
 func runDenyNode(t *testing.T, name string, version uint32, test func(*denyNode)) {
 	t.Run(name, func(t *testing.T) {
-		n, all := &denyNode{as: httpapi.Principal{Account: account}, calls: new(atomic.Int64), lastTrace: new(atomic.Pointer[string])}, services.All()
+		n, all := &denyNode{as: httpapi.Principal{Account: account}, role: placeholderRole, calls: new(atomic.Int64), lastTrace: new(atomic.Pointer[string])}, services.All()
 		n.handler = &fakeHandler{result: handlerError}
+		n.lastCallee = new(atomic.Pointer[binding.Callee])
 		for _, s := range all {
 			for i, create := range s.Workers {
 				s.Workers[i] = func(node worker.Node) worker.Worker { return create(n.withFakeFunctions(node)) }
@@ -296,6 +303,7 @@ func (n *denyNode) withFakeFunctions(node worker.Node) worker.Node {
 		if r.Endpoint == throwingFunction {
 			return n.handler.call(r)
 		}
+		n.lastCallee.Store(&r.Callee)
 		n.lastTrace.Store(&r.TraceID)
 		n.calls.Add(1)
 		return delivery.Result{Class: delivery.Delivered, Status: http.StatusOK}
@@ -450,7 +458,7 @@ func (n *denyNode) scheduledRule(arn, deadLetterARN string) error {
 }
 
 func (n *denyNode) rule(rule eventbridge.PutRuleInput, arn, deadLetterARN string) error {
-	client, t := eventbridge.NewFromConfig(n.SDKConfig(n.as)), eventtypes.Target{Id: new("t"), Arn: &arn, RoleArn: new(placeholderRole)}
+	client, t := eventbridge.NewFromConfig(n.SDKConfig(n.as)), eventtypes.Target{Id: new("t"), Arn: &arn, RoleArn: &n.role}
 	if rule.Name = new("source"); deadLetterARN != "" {
 		t.DeadLetterConfig = &eventtypes.DeadLetterConfig{Arn: &deadLetterARN}
 	}
@@ -460,7 +468,7 @@ func (n *denyNode) rule(rule eventbridge.PutRuleInput, arn, deadLetterARN string
 }
 
 func (n *denyNode) schedule(arn, deadLetterARN string) error {
-	client, t := scheduler.NewFromConfig(n.SDKConfig(n.as)), &schedulertypes.Target{Arn: &arn, RoleArn: new(placeholderRole), Input: new("{}")}
+	client, t := scheduler.NewFromConfig(n.SDKConfig(n.as)), &schedulertypes.Target{Arn: &arn, RoleArn: &n.role, Input: new("{}")}
 	if deadLetterARN != "" {
 		t.DeadLetterConfig = &schedulertypes.DeadLetterConfig{Arn: &deadLetterARN}
 	}

@@ -229,6 +229,14 @@ func TestHandlerErrorsReachTheFailureDestinations(t *testing.T) {
 		n.expectAccounted(2, 0, 0)
 		expectParts(n.T, *c.wantOne("sink").Body, guardedTopic, "EventAgeExceeded", id)
 	})
+	runHandlerTest(t, "schedule", func(n *denyNode) {
+		n.set("lambda", "throws=http://127.0.0.1/throws")
+		n.defineThrowing(guardedQueue, function.EventInvoke{MaxRetries: new(0)})
+		n.Must(nil, n.schedule(throwingFunction, spareQueue))
+		time.Sleep(time.Minute + settleTime)
+		n.expectAccounted(max(1, n.messages(guardedQueue)), 0, 0)
+		n.expectMessages(spareQueue, 0)
+	})
 	runHandlerTest(t, "maximum age of a function that is down", func(n *denyNode) {
 		n.subscribeThrowing(sourceTopic, "")
 		n.defineThrowing("", function.EventInvoke{MaxAgeSeconds: new(60), OnFailure: guardedQueue})

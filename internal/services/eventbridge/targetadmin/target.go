@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"holdfast.internal/delivery"
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
@@ -21,16 +21,15 @@ import (
 
 // Inspector determines the health of targets. It serves one request and is not safe for concurrent use.
 type Inspector struct {
-	Scope     arns.Scope
-	now       sqs.Time
-	functions delivery.Functions
-	policies  *policy.Cache
+	Scope      arns.Scope
+	now        sqs.Time
+	authorizer invocation.Authorizer
+	policies   *policy.Cache
 }
 
 // NewInspector returns an Inspector that uses the given settings and time throughout.
 func NewInspector(settings raftfsm.Settings, now sqs.Time) *Inspector {
-	functions, _ := delivery.Rules(settings.Delivery).ParseFunctions() // the setting was validated when it was stored
-	return &Inspector{settings.ARNs(), now, functions, policy.NewCache()}
+	return &Inspector{Scope: settings.ARNs(), now: now, policies: policy.NewCache()}
 }
 
 // Condition describes the health and delivery state of a target.
@@ -49,9 +48,15 @@ func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target
 		Subscribed: subscribed, Paused: d.Paused, Pending: d.Jobs, Failures: d.Failures,
 		Gone: !in.exists(v, t.ARN), DeadLetterGone: t.DeadLetterARN != "" && !in.exists(v, t.DeadLetterARN),
 	}}
-	if to := target.ParseDestination(t.ARN); t.CheckPolicy && to.Kind == target.Queue && !c.Gone {
+	switch to := target.ParseDestination(t.ARN); {
+	case to.Kind == target.Function:
+		in.inspectFunction(v, t.Invoker(topic.Account), &c)
+	case t.RoleARN != "":
+		c.RoleARN, c.RoleDenial = t.RoleARN, v.RoleDenial(in.now, &t)
+		c.RoleDenied = c.RoleDenial != "" && v.Settings().Access == raftfsm.PoliciesEnforce
+	case t.CheckPolicy && to.Kind == target.Queue && !c.Gone:
 		c.Denied = !v.AllowsRule(in.policies, in.now, topic, t.SourceARN, sqs.QueueKey{Account: to.Account, Name: to.Name})
-	} else {
+	default:
 		c.Denial = in.denial(v, t.Sender(), t.ARN)
 	}
 	c.DeadLetterDenial = in.denial(v, t.Sender(), t.DeadLetterARN)
@@ -61,6 +66,14 @@ func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target
 	return c
 }
 
+func (in *Inspector) inspectFunction(v raftfsm.View, from target.Invoker, c *Condition) {
+	d := invocation.DirectoryOf(v)
+	c.RoleARN, c.Gone = from.RoleARN, c.Gone || !new(d.Find(from, c.ARN)).HasURL()
+	if denial := in.authorizer.Invoke(v, in.now, from, new(d.Enforcing().Find(from, c.ARN))); denial.Denied() && !c.Gone {
+		c.InvocationDenial, c.InvocationDenied = denial.String(), d.Enforced()
+	}
+}
+
 func (in *Inspector) denial(v raftfsm.View, from target.Sender, arn string) target.Denial {
 	switch to := target.ParseDestination(arn); to.Kind {
 	case target.Queue:
@@ -68,7 +81,7 @@ func (in *Inspector) denial(v raftfsm.View, from target.Sender, arn string) targ
 	case target.Topic:
 		return v.Denial(in.now, from, fsm.ResourceID{Type: fsm.Topic, Account: to.Account, Name: to.Name})
 	}
-	return target.NotDenied // buses and functions have no policies
+	return target.NotDenied // buses have no policies
 }
 
 func (in *Inspector) exists(v raftfsm.View, arn string) (exists bool) {
@@ -81,7 +94,7 @@ func (in *Inspector) exists(v raftfsm.View, arn string) (exists bool) {
 	case target.Bus:
 		_, exists = events.LookupBus(v, key)
 	case target.Function:
-		_, exists = in.functions.Limits(arn)
+		exists = true // that depends on the invoker, so inspectFunction decides
 	}
 	return exists && to.Region == in.Scope.Region
 }
@@ -94,6 +107,10 @@ type Target struct {
 	ARN           string `json:"arn"`
 	DeadLetterARN string `json:"dead_letter_arn,omitempty"`
 	Problem       string `json:"problem,omitempty"` // why every delivery fails
+
+	RoleARN string `json:"role_arn,omitempty"`
+	// RoleIsPlaceholder means that no such role existed when the target was written, so deliveries do not use it.
+	RoleIsPlaceholder bool `json:"role_is_placeholder,omitempty"`
 
 	Paused      bool     `json:"paused"`
 	Pending     int      `json:"pending"` // number of pending deliveries
@@ -123,9 +140,14 @@ func (f *Failure) String() string {
 // Describe converts c to an API response. The caller of r must be allowed to read the target's rule or schedule.
 func (c *Condition) Describe(port adminapi.Port, r *http.Request) Target {
 	t := Target{Subscription: c.subscriptionARN, ARN: c.ARN, DeadLetterARN: c.DeadLetterARN, Paused: c.Paused, Pending: c.Pending}
+	t.RoleARN = c.RoleARN
 	switch {
 	case c.Gone:
 		t.Problem = "the target does not exist"
+	case c.InvocationDenied:
+		t.Problem = c.InvocationDenial
+	case c.RoleDenied:
+		t.Problem = c.RoleDenial
 	case c.Denied:
 		t.Problem = "the queue's policy does not allow the rule"
 	case c.Denial == target.Denied:
