@@ -82,10 +82,10 @@ func (c *Client) Send(ctx context.Context, r Request) Result {
 	if s == nil {
 		return unusable
 	}
-	timeout := s.rules.Timeout
+	timeout, pattern := s.rules.Timeout, false
 	if r.Channel == Function {
 		if f := s.functions.find(r.Endpoint, r.Callee); f != nil {
-			timeout = f.Timeout
+			timeout, pattern = f.Timeout, f.pattern
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -97,7 +97,7 @@ func (c *Client) Send(ctx context.Context, r Request) Result {
 		}
 		result.Cause, result.Detail = TimedOut, fmt.Sprintf("no answer within %v", timeout)
 	}
-	if r.Channel == Function && result.Cause == AddressRefused {
+	if pattern && result.Cause == AddressRefused {
 		result.Class = Retryable // the settings are at fault, not the event
 	}
 	return result

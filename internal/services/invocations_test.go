@@ -288,7 +288,7 @@ func TestTenantInvokesOnlyItsOwnFunctions(t *testing.T) {
 		tenant.Expect("GET /flow", `"type":"function","account":"`+otherAccount, "!missing")
 
 		n.commit(lambda.DeleteFunction{Key: function.Key{Account: otherAccount, Name: "guarded"}})
-		n.set("filter-limit", "10")
+		n.set("purge-wait", "10s")
 		use()
 		time.Sleep(settleTime)
 		if reached := n.lastCallee.Load(); !reached.Isolated {

@@ -16,9 +16,12 @@ type timedStats struct {
 	at    sqs.Time
 }
 
-// addFlow adds the functions, the mappings as arrows, and the problems of the arrows of denied subscriptions.
+// addFlow adds the functions, and the mappings as arrows.
 func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
 	mappings := s.mappings()
+	if facts.AccessEnforced {
+		s.addDenials(b, facts, mappings) // first, because parallel arrows keep the first problem
+	}
 	traffic := s.addMappings(b, mappings)
 	for _, f := range allFunctions(s.directory()) {
 		box := flow.Box{Subject: b.FunctionOf(f.Account, f.Name)}
@@ -27,9 +30,10 @@ func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
 		}
 		b.AddBox(box)
 	}
-	if !facts.AccessEnforced {
-		return
-	}
+}
+
+// addDenials marks the arrows of denied mappings and subscriptions.
+func (s *service) addDenials(b *flow.Builder, facts *trouble.Facts, mappings []lambda.Mapping) {
 	for _, m := range mappings { // the poller notices a denial only when messages arrive
 		if effect, _ := s.mappingDenial(&m, facts.Now); effect == target.Denied && m.Active() {
 			b.AddArrow(flow.Arrow{From: queueSubject(m), To: b.FunctionOf(m.Account, m.Function), Problem: flow.Denied})
