@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/testutil/testenv"
 )
 
@@ -193,7 +194,7 @@ func TestLongResponsesAreNotBuffered(t *testing.T) {
 		testenv.Must(t, err)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		got := functions.byName["f"].readResponse(response, 1000)
+		got := functions.find(invocation("f").Endpoint, binding.Callee{}).readResponse(response, 1000)
 		runtime.ReadMemStats(&after)
 		if allocated := after.TotalAlloc - before.TotalAlloc; got.Outcome != Succeeded || allocated > 1<<20 {
 			t.Errorf("%s: got outcome %d, and allocated %d bytes", name, got.Outcome, allocated)

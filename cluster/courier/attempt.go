@@ -7,6 +7,7 @@ import (
 
 	"holdfast.internal/delivery"
 	"holdfast.internal/internal/lib/redact"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
@@ -24,8 +25,12 @@ type attempt struct {
 	line        *line // the line whose concurrency limit this attempt counts against
 	releaseSlot func()
 	contentType string
+	callee      binding.Callee
 	traced      bool // the request carries the message's trace header
 	render      func() (raftfsm.Rendered, error)
+
+	failures      *failurePolicy // nil unless the endpoint is a function
+	errorResponse []byte         // see delivery.Request.ErrorResponse
 }
 
 var verdicts = [...]sns.Verdict{delivery.Delivered: sns.Succeeded, delivery.Retryable: sns.Retryable, delivery.Permanent: sns.Permanent}
@@ -54,6 +59,9 @@ func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	if ctx.Err() != nil || !d.MayCall() {
 		return report
 	}
+	if d.endIfSpent(ctx, a, &message, &report) {
+		return report
+	}
 	result := d.Send(ctx, a.request(&message))
 	if ctx.Err() != nil {
 		return report
@@ -61,6 +69,9 @@ func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	report.Verdict, report.Status, report.Detail = verdicts[result.Class], uint16(result.Status), result.Detail
 	if result.Cause == delivery.AddressRefused {
 		d.refused.Add(1)
+	}
+	if result.Cause == delivery.HandlerFailed {
+		d.handlerFailed(ctx, a, &message, &report)
 	}
 	succeeded := report.Verdict == sns.Succeeded
 	if !succeeded {
@@ -101,7 +112,8 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 	}
 	switch a.Protocol {
 	case sns.Lambda:
-		r.Channel, r.UnknownIsPermanent = delivery.Function, a.SourceARN != ""
+		r.Channel, r.Callee, r.UnknownIsPermanent = delivery.Function, a.callee, a.SourceARN != ""
+		r.ErrorResponse = &a.errorResponse
 	case sns.Email, sns.EmailJSON:
 		r.Channel, r.Subject, r.SenderName, r.Time = delivery.Mail, m.Subject, a.DisplayName, time.UnixMilli(int64(message.At))
 	default:

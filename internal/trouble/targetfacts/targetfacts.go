@@ -28,6 +28,15 @@ type Target struct {
 	// queue's policy must allow the rule, which Denied covers.
 	Denial, DeadLetterDenial target.Denial
 
+	RoleARN string // the role that the target is bound to, if any
+	// RoleDenial says why that role cannot deliver to the destination, and RoleDenied that access is enforced, so
+	// deliveries fail.
+	RoleDenial string
+	RoleDenied bool
+	// The same for a function, with or without a role, and with the remedy. Denied invocations wait instead of failing.
+	InvocationDenial string
+	InvocationDenied bool
+
 	Subscribed bool // the target has a subscription; a schedule has one only while needed
 	Paused     bool
 	Pending    int    // number of pending deliveries
