@@ -141,7 +141,7 @@ func TestBoundTargetFollowsItsRole(t *testing.T) {
 				continue
 			}
 			n.expectReported("target-denied", "the role "+senderRole+" "+step.problem)
-			n.Expect("GET /buses/"+account+"/default/rules", `"problem":"the role `+senderRole+" "+step.problem, `"role_arn":"`+senderRole+`","paused"`)
+			n.Expect("GET /rules/"+account, `"problem":"the role `+senderRole+" "+step.problem, `"role_arn":"`+senderRole+`","paused"`)
 			n.Expect("GET /flow", `"problem":"denied"`)
 		}
 		n.setPolicy(guardedQueue, denyService("events", "sqs:SendMessage"))
@@ -157,7 +157,7 @@ func TestPlaceholderStaysUnboundWhenItsRoleIsCreated(t *testing.T) {
 		n.Must(nil, n.schedule(guardedTopic, ""))
 		n.updateIAM(createSender)
 		n.expectEvent("placeholder", true)
-		for _, list := range []string{"GET /buses/" + account + "/default/rules", "GET /schedules"} {
+		for _, list := range []string{"GET /rules/" + account, "GET /schedules"} {
 			n.Expect(list, `"role_arn":"`+senderRole+`","role_is_placeholder":true`)
 		}
 		n.Must(nil, n.patternRule(guardedQueue, spareQueue))
