@@ -29,8 +29,8 @@ func Expand(url, account, name string) string {
 // account, or a pattern. A leader of a release before Version cannot parse those, and would then deliver nothing.
 func NeedsVersion(settings ...string) bool {
 	for _, setting := range settings {
-		for entry := range Parse(setting) {
-			if strings.ContainsAny(entry, "/*") {
+		for entry := range strings.SplitSeq(setting, ",") {
+			if name, _, _ := strings.Cut(entry, "="); strings.ContainsAny(name, "/*") {
 				return true
 			}
 		}
