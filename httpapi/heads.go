@@ -41,8 +41,9 @@ func (k *heads) take(h *fasthttp.RequestHeader) (taken head) {
 
 // headReceived is called before the body of a request is read.
 func (s *Server) headReceived(h *fasthttp.RequestHeader) fasthttp.RequestConfig {
-	tooLarge := h.ContentLength() > s.maxBody(h)
-	*s.heads.of(h) = head{s.api.RouteUnparsed(h), tooLarge}
+	route := s.api.RouteUnparsed(h)
+	tooLarge := h.ContentLength() > s.maxOnWire(h, route)
+	*s.heads.of(h) = head{route, tooLarge}
 	if tooLarge {
 		h.SetContentLength(0) // so that it is rejected without waiting for the body
 	}

@@ -276,10 +276,18 @@ func (s *Server) maxBody(h *fasthttp.RequestHeader) int {
 	return s.config.MaxBody
 }
 
+// maxOnWire is like maxBody, but includes an upload, which is not kept in memory.
+func (s *Server) maxOnWire(h *fasthttp.RequestHeader, route awsapi.Route) int {
+	if route.HasUpload() {
+		return awsapi.MaxUpload
+	}
+	return s.maxBody(h)
+}
+
 // exchange is the HTTP server's handler. It reads the body of a request and serves the request.
 func (s *Server) exchange(ctx *fasthttp.RequestCtx) {
 	c, head := connOf(ctx.Conn()), s.heads.take(&ctx.Request.Header)
-	body, lease, err := s.api.ReadBody(ctx, c, s.maxBody(&ctx.Request.Header))
+	body, lease, err := s.api.ReadBody(ctx, c, head.route, s.maxBody(&ctx.Request.Header))
 	if head.tooLarge {
 		err = fasthttp.ErrBodyTooLarge
 	}

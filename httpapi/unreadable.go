@@ -28,7 +28,10 @@ func (s *Server) rejectUnreadable(ctx *fasthttp.RequestCtx, head head, err error
 	}
 	switch {
 	case errors.Is(err, fasthttp.ErrBodyTooLarge):
-		text := fmt.Sprintf("The request body exceeds the size limit of %d bytes.", s.maxBody(&ctx.Request.Header))
+		text := fmt.Sprintf("The request body exceeds the size limit of %d bytes.", s.maxOnWire(&ctx.Request.Header, head.route))
+		if head.route.HasUpload() {
+			text += " Holdfast does not keep or run the code, so upload a small placeholder instead."
+		}
 		s.api.Reject(ctx, head.route, awsapi.TooLarge.With(text))
 	case errors.Is(err, awsapi.ErrRequestMemory):
 		s.api.Reject(ctx, head.route, err)

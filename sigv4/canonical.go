@@ -50,7 +50,7 @@ func (s *Signature) readHeaders(r *Request, list *headerList) error {
 		case "host":
 			s.hostAt = len(buf)
 		case "content-length": // computed from the body, because a proxy that uses chunked encoding drops the header
-			buf = strconv.AppendInt(buf, int64(len(r.Body)), 10)
+			buf = strconv.AppendInt(buf, int64(r.bodyLength()), 10)
 		default:
 			values := r.Header.Values(list.keys[i])
 			if len(values) == 0 {

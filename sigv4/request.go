@@ -2,6 +2,7 @@ package sigv4
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"net/http"
 )
 
@@ -13,10 +14,32 @@ type Request struct {
 	Query  []byte // as sent, not decoded, without the question mark
 	Header Header
 	Body   []byte
+	// Streamed, if set, takes the place of a Body that was hashed as it arrived.
+	Streamed *Digest
 
 	// Aliases is optional, and returns what a proxy may have rewritten: other host names under which clients reach this
 	// service, and a path prefix. It is called only if the signature does not match the request as received.
 	Aliases func() (hosts []string, prefix string)
+}
+
+// Digest is what a signature covers of a body.
+type Digest struct {
+	Length int
+	SHA256 [sha256.Size]byte
+}
+
+func (r *Request) bodyLength() int {
+	if r.Streamed != nil {
+		return r.Streamed.Length
+	}
+	return len(r.Body)
+}
+
+func (r *Request) bodyHash() [sha256.Size]byte {
+	if r.Streamed != nil {
+		return r.Streamed.SHA256
+	}
+	return sha256.Sum256(r.Body)
 }
 
 // Header provides the headers of a request, other than Host and Content-Length.

@@ -31,7 +31,7 @@ func (s *Signature) Verify(r *Request, key *Key, want Expected) error {
 	if err := s.checkTime(want.Now); err != nil {
 		return err
 	}
-	s.bodyHash = sha256.Sum256(r.Body)
+	s.bodyHash = r.bodyHash()
 	signer := key.signingKey(s.Credential.scopeText())
 	received := s.targetOf(r)
 	if s.matches(signer, r.Method, received) {

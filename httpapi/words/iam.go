@@ -30,7 +30,7 @@ var iamTexts = map[iam.Reason]string{
 	iam.ReasonTokenExists:          "The token {0} already exists.",
 	iam.ReasonDefaultAccount:       "Cannot delete the account {0}, it is the cluster's default account.",
 	iam.ReasonAccountHasIdentities: "Cannot delete the account {0}, must delete its users, roles and policies first.",
-	iam.ReasonAccountHasResources:  "Cannot delete the account {0}, must delete its queues, topics, event source mappings, alarms, event buses, rules, schedules and schedule groups first.",
+	iam.ReasonAccountHasResources:  "Cannot delete the account {0}, must delete its queues, topics, functions, event source mappings, alarms, event buses, rules, schedules and schedule groups first.",
 	iam.ReasonUserHasKeys:          "Cannot delete entity, must delete access keys first.",
 	iam.ReasonUserHasInline:        "Cannot delete entity, must delete policies first.",
 	iam.ReasonUserHasAttached:      "Cannot delete entity, must detach all policies first.",

@@ -130,6 +130,7 @@ func (r *Request) signedPart() *sigv4.Request {
 	h, uri, part := &r.HTTP.Request.Header, r.HTTP.URI(), &r.verifier.request
 	part.Method, part.Host, part.Header = h.Method(), h.Host(), signedHeader{h}
 	part.Path, part.Query, part.Body = uri.PathOriginal(), uri.QueryString(), r.HTTP.PostBody()
+	part.Streamed = streamedBody(r.HTTP)
 	if part.Aliases == nil { // set only once, because creating a method value allocates
 		part.Aliases = r.aliases
 	}

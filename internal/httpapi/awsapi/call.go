@@ -42,14 +42,9 @@ var errCallService = MalformedRequest.With("IAM and STS actions are available on
 
 // Call serves a request in-process; see httpapi.Server.Call.
 func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
-	body, err := io.ReadAll(in.Body)
-	if err != nil {
-		return nil, fmt.Errorf("read request body: %w", err)
-	}
 	var ctx fasthttp.RequestCtx
 	ctx.Init(&fasthttp.Request{}, nil, nil)
 	ctx.Request.Header.SetMethod(http.MethodPost)
-	ctx.Request.SetBodyRaw(body)
 	for _, name := range callHeaders {
 		if value := in.Header.Get(name); value != "" {
 			ctx.Request.Header.Set(name, value)
@@ -58,6 +53,15 @@ func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
 	if line := in.URL.Query().Get(awsclient.RESTParameter); line != "" {
 		s.useRESTLine(&ctx.Request.Header, line)
 	}
+	var stream io.Reader = in.Body
+	if route := s.route(&ctx.Request.Header); route.HasUpload() {
+		stream = filterUpload(&ctx, route, stream, -1)
+	}
+	body, err := io.ReadAll(stream)
+	if err != nil {
+		return nil, fmt.Errorf("read request body: %w", err)
+	}
+	ctx.Request.SetBodyRaw(body)
 	lease := s.serveAction(&ctx, &call{Principal: as, alive: func() bool { return in.Context().Err() == nil }})
 
 	out := &http.Response{

@@ -30,12 +30,16 @@ type bodyReader struct {
 
 // ReadBody replaces the body stream of a request with its content. The caller must pass the buffer
 // to bufpool.Put and release the lease, also after an error. The lease is nil for a body of at most freeBody.
-func (s *Server) ReadBody(ctx *fasthttp.RequestCtx, c Conn, limit int) ([]byte, *budget.Lease, error) {
+// An upload is not kept, and does not count toward limit.
+func (s *Server) ReadBody(ctx *fasthttp.RequestCtx, c Conn, route Route, limit int) ([]byte, *budget.Lease, error) {
 	stream, h := ctx.RequestBodyStream(), &ctx.Request.Header
 	if stream == nil {
 		return nil, nil, nil
 	}
 	b := bodyReader{server: s, conn: c, length: h.ContentLength(), limit: limit}
+	if route.HasUpload() {
+		stream, b.length = filterUpload(ctx, route, stream, b.length), -1
+	}
 	err := b.readFrom(stream)
 	if b.lease != nil {
 		b.lease.Unwatch()

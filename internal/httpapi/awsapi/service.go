@@ -81,6 +81,9 @@ type Action struct {
 	Data   bool // the audit log records the action as a data event
 	// ReadOnly actions may run twice, and their results are not audited. Implied for Get*, List* and Check*.
 	ReadOnly bool
+	// Upload is the path of a base64 member of the JSON body that may be very large. It is hashed and then replaced with
+	// an empty string; see Request.Upload.
+	Upload []string
 
 	permission string // the action's name in policies
 }

@@ -23,6 +23,7 @@ var mappingLimit = adminapi.SharedLimit{
 
 func (s *service) addProblems(facts *trouble.Facts) {
 	facts.Problems = append(facts.Problems, mappingLimit.Problems(s.node.Settings().Version, lambda.Usage(s.mappings()))...)
+	facts.Problems = append(facts.Problems, s.functionLimitProblems()...)
 	var allowed, idle []lambda.Mapping
 	for _, m := range s.mappings() {
 		if !m.Enabled || m.Status == lambda.Deleting {

@@ -16,6 +16,8 @@ var (
 	errNotFound         = awsapi.Error{Code: "ResourceNotFoundException", Status: http.StatusNotFound}
 	errInUse            = awsapi.Error{Code: "ResourceInUseException", Status: http.StatusBadRequest}
 	errConflict         = awsapi.Error{Code: "ResourceConflictException", Status: http.StatusConflict}
+	errPrecondition     = awsapi.Error{Code: "PreconditionFailedException", Status: http.StatusPreconditionFailed}
+	errPolicyLength     = awsapi.Error{Code: "PolicyLengthExceededException", Status: http.StatusBadRequest}
 	errAccessDenied     = awsapi.Error{Code: "AccessDeniedException", Status: http.StatusForbidden}
 	errTooManyRequests  = awsapi.Error{Code: "TooManyRequestsException", Status: http.StatusTooManyRequests}
 	errService          = awsapi.Error{Code: "ServiceException", Status: http.StatusInternalServerError}
@@ -31,7 +33,7 @@ var conditions = map[awsapi.Condition]awsapi.Error{
 	awsapi.MalformedRequest:    {Code: "InvalidRequestContentException", Status: http.StatusBadRequest},
 	awsapi.UnknownOperation: {
 		Code: "InvalidRequestContentException", Status: http.StatusBadRequest,
-		Message: "Holdfast supports only event source mappings. It does not host functions; add NAME=URL to the lambda setting to define one.",
+		Message: "Holdfast does not support this Lambda action. " + noCode,
 	},
 	awsapi.UnsupportedMedia: {Code: "UnsupportedMediaTypeException", Status: http.StatusUnsupportedMediaType},
 	awsapi.TooLarge:         {Code: "RequestTooLargeException", Status: http.StatusRequestEntityTooLarge},
@@ -47,14 +49,16 @@ func errorOfCode(code string) awsapi.Error {
 		return errNotFound
 	case lambda.InUse:
 		return errInUse
-	case lambda.TooManyMappings, lambda.TooManyTags:
+	case lambda.TooManyMappings, lambda.TooManyTags, lambda.TooManyFunctions:
 		return errInvalidParameter
+	case lambda.FunctionExists:
+		return errConflict
 	}
 	return errService
 }
 
 // errorMessage returns the message for a state machine error. lambda.Conflict is handled by explainConflict.
-func errorMessage(_ *awsapi.Request, err awsapi.ServiceError) (string, bool) {
+func errorMessage(r *awsapi.Request, err awsapi.ServiceError) (string, bool) {
 	switch err.ErrorCode() {
 	case lambda.NotFound:
 		return "The resource you requested does not exist.", true
@@ -62,10 +66,26 @@ func errorMessage(_ *awsapi.Request, err awsapi.ServiceError) (string, bool) {
 		return "Cannot change the event source mapping because it is in use.", true
 	case lambda.TooManyMappings:
 		return fmt.Sprintf("The cluster has reached its limit of %d event source mappings.", lambda.MaxMappings), true
+	case lambda.TooManyFunctions:
+		return fmt.Sprintf("The cluster has reached its limit of %d functions. Delete functions that are no longer needed.", lambda.MaxFunctions), true
+	case lambda.FunctionExists:
+		return existingFunction(r, err), true
 	case lambda.TooManyTags:
+		if callOf(r).function != nil {
+			return fmt.Sprintf("A function can have at most %d tags.", lambda.MaxTags), true
+		}
 		return fmt.Sprintf("An event source mapping can have at most %d tags.", lambda.MaxTags), true
 	}
 	return "", false
+}
+
+// existingFunction returns AWS's message for lambda.FunctionExists, including its grammar.
+func existingFunction(r *awsapi.Request, err error) string {
+	name := refOf(r).Name
+	if e, ok := errors.AsType[*lambda.Error](err); ok && e.UUID != name {
+		return "Function already exist: " + e.UUID + ". The names of an account's functions must differ by more than case."
+	}
+	return "Function already exist: " + name
 }
 
 func hasCode(err error, code string) bool {

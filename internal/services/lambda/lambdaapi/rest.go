@@ -22,7 +22,7 @@ const (
 	decodedSize = 8
 )
 
-// routes maps a method and a path, in which * stands for the third segment, to an action.
+// routes maps a method and a path, in which * stands for a name, to an action.
 var routes = map[string]string{
 	"POST /2015-03-31/event-source-mappings":     "CreateEventSourceMapping",
 	"GET /2015-03-31/event-source-mappings":      "ListEventSourceMappings",
@@ -34,6 +34,24 @@ var routes = map[string]string{
 	"GET /2017-03-31/tags/*":                     "ListTags",
 	"POST /2017-03-31/tags/*":                    "TagResource",
 	"DELETE /2017-03-31/tags/*":                  "UntagResource",
+
+	"POST /2015-03-31/functions":                         "CreateFunction",
+	"GET /2015-03-31/functions":                          "ListFunctions",
+	"DELETE /2015-03-31/functions/*":                     "DeleteFunction",
+	"PUT /2015-03-31/functions/*/configuration":          "UpdateFunctionConfiguration",
+	"PUT /2015-03-31/functions/*/code":                   "UpdateFunctionCode",
+	"POST /2015-03-31/functions/*/versions":              "PublishVersion",
+	"GET /2015-03-31/functions/*/versions":               "ListVersionsByFunction",
+	"GET /2020-06-30/functions/*/code-signing-config":    "GetFunctionCodeSigningConfig",
+	"PUT /2017-10-31/functions/*/concurrency":            "PutFunctionConcurrency",
+	"GET /2019-09-30/functions/*/concurrency":            "GetFunctionConcurrency",
+	"DELETE /2017-10-31/functions/*/concurrency":         "DeleteFunctionConcurrency",
+	"POST /2015-03-31/functions/*/policy":                "AddPermission",
+	"GET /2015-03-31/functions/*/policy":                 "GetPolicy",
+	"DELETE /2015-03-31/functions/*/policy/*":            "RemovePermission",
+	"PUT /2019-09-25/functions/*/event-invoke-config":    "PutFunctionEventInvokeConfig",
+	"GET /2019-09-25/functions/*/event-invoke-config":    "GetFunctionEventInvokeConfig",
+	"DELETE /2019-09-25/functions/*/event-invoke-config": "DeleteFunctionEventInvokeConfig",
 }
 
 // datedPath matches the API version date that starts every Lambda path, including those of unsupported actions.
@@ -49,14 +67,33 @@ func claim(actions map[string]*awsapi.Action) func(*fasthttp.RequestHeader) (*aw
 		if rest == nil {
 			return nil, nil
 		}
-		return actions[routes[rest.Route]], &call{REST: rest}
+		c := newCall(rest)
+		if name := unsupportedRoutes[c.Route].action; name != "" {
+			return &awsapi.Action{Name: name}, c // Read rejects it
+		}
+		return actions[routes[c.Route]], c
 	}
+}
+
+// newCall replaces the remaining names in the route with *, and notes whether the request is about a function.
+func newCall(rest *awsapi.REST) *call {
+	c, segments := &call{REST: rest}, strings.Split(rest.Route, "/")
+	for i := 5; i < len(segments); i += 2 {
+		c.item, segments[i] = segments[i], "*"
+	}
+	c.Route = strings.Join(segments, "/")
+	if strings.Contains(c.Route, "/functions") || strings.Contains(c.Route, "/tags/") && strings.Contains(c.Name, ":function:") {
+		c.function = new(functionInput)
+	}
+	return c
 }
 
 // call is the awsapi.Format of one request, and holds its parameters.
 type call struct {
-	*awsapi.REST // REST.Name is a mapping's UUID or ARN, or a function name
+	*awsapi.REST        // REST.Name is a mapping's UUID or ARN, or a function name
+	item         string // the last name in the path after REST.Name, such as a statement ID
 	body         input
+	function     *functionInput // takes the place of body in a request about a function; otherwise nil
 
 	functionARN string          // the value of the condition key lambda:FunctionArn
 	authorized  *lambda.Mapping // mapping as read during authorization; nil if it is missing or no rule ran
@@ -65,9 +102,15 @@ type call struct {
 
 func callOf(r *awsapi.Request) *call { return r.Format.(*call) }
 
+// embeddedStruct matches the name of an embedded Go struct at the start of a member's path.
+var embeddedStruct = regexp.MustCompile(`^[a-z]\w*\.`)
+
 // Read implements awsapi.Format. It decodes the body into a struct, because wire.Input has neither
 // booleans nor nested structures.
 func (c *call) Read(r *awsapi.Request) (wire.Input, int, error) {
+	if u, ok := unsupportedRoutes[c.Route]; ok {
+		return nil, 0, wire.ReadError("Holdfast does not support " + u.action + ". " + u.reason)
+	}
 	body := r.HTTP.PostBody()
 	if len(body) > maxBody {
 		return nil, 0, wire.ReadError(fmt.Sprintf("The request body must not exceed %d bytes.", maxBody))
@@ -76,9 +119,13 @@ func (c *call) Read(r *awsapi.Request) (wire.Input, int, error) {
 	if err != nil || len(bytes.TrimSpace(body)) == 0 {
 		return in, size, err
 	}
-	err = json.Unmarshal(body, &c.body)
+	if c.function != nil {
+		err = json.Unmarshal(body, c.function)
+	} else {
+		err = json.Unmarshal(body, &c.body)
+	}
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		member := strings.TrimPrefix(wrong.Field, "options.") // hide the name of the embedded Go struct
+		member := embeddedStruct.ReplaceAllString(wrong.Field, "")
 		err = wire.ReadError("The value of " + member + " has the wrong type or is out of range.")
 	}
 	return in, size + decodedSize*len(body), err

@@ -102,6 +102,9 @@ func writer(r *awsapi.Request) policy.Identity {
 }
 
 func onTags(r *awsapi.Request, action string) error {
+	if callOf(r).function != nil {
+		return onFunctionTags(r, action)
+	}
 	key, err := taggedKey(r)
 	if err != nil || !r.Caller.Signed {
 		return awsapi.OnNothing(r, action)
@@ -113,9 +116,4 @@ func onTags(r *awsapi.Request, action string) error {
 		r.NoteTagKeys(callOf(r).Query["tagKeys"])
 	}
 	return r.AuthorizeResource(action, raftfsm.KeyOf(key.ResourceID()), false)
-}
-
-func onFunction(r *awsapi.Request, action string) error {
-	arn := functionARN(r, localFunction(r, pathFunction(r)))
-	return r.Authorize(action, &policy.Resource{ARN: arn, Account: r.Caller.Account}, nil)
 }

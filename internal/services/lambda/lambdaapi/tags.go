@@ -12,6 +12,7 @@ import (
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/policy"
 )
@@ -27,12 +28,20 @@ func taggedKey(r *awsapi.Request) (lambda.Key, error) {
 	a, isARN := arns.Parse(callOf(r).Name)
 	id, isMapping := strings.CutPrefix(a.Resource, "event-source-mapping:")
 	if !isARN || a.Service != lambda.Name || !isMapping {
-		return lambda.Key{}, errInvalidParameter.With("Only event source mappings can have tags.")
+		return lambda.Key{}, errInvalidParameter.With("Only functions and event source mappings can have tags.")
 	}
 	if _, ok := wire.ParseUUID(id); !ok || a.Region != r.Settings.Region || a.Account != r.Caller.Account {
 		return lambda.Key{}, &lambda.Error{Code: lambda.NotFound}
 	}
 	return lambda.Key{Account: a.Account, UUID: id}, nil
+}
+
+// tags returns the tags in the request's body.
+func (c *call) tags() map[string]string {
+	if c.function != nil {
+		return c.function.Tags
+	}
+	return c.body.Tags
 }
 
 func sortedTags(values map[string]string) (tags []policy.Tag) {
@@ -59,6 +68,9 @@ func checkedTags(values map[string]string) ([]policy.Tag, error) {
 }
 
 func listTags(r *awsapi.Request) error {
+	if callOf(r).function != nil {
+		return listFunctionTags(r)
+	}
 	key, err := taggedKey(r)
 	if err != nil {
 		return err
@@ -67,15 +79,27 @@ func listTags(r *awsapi.Request) error {
 	if err != nil {
 		return err
 	}
-	tags := map[string]string{}
-	for _, t := range m.Tags {
-		tags[t.Key] = t.Value
+	return respond(r, http.StatusOK, struct{ Tags map[string]string }{tagMap(m.Tags)})
+}
+
+func listFunctionTags(r *awsapi.Request) error {
+	d, err := loadLatest(r)
+	if err != nil {
+		return err
 	}
-	return respond(r, http.StatusOK, struct{ Tags map[string]string }{tags})
+	return respond(r, http.StatusOK, struct{ Tags map[string]string }{tagMap(d.Tags)})
+}
+
+func tagMap(tags []policy.Tag) map[string]string {
+	values := map[string]string{}
+	for _, t := range tags {
+		values[t.Key] = t.Value
+	}
+	return values
 }
 
 func tagResource(r *awsapi.Request) error {
-	values := callOf(r).body.Tags
+	values := callOf(r).tags()
 	var v violations
 	v.required("tags", values != nil)
 	tags, err := checkedTags(values)
@@ -95,6 +119,9 @@ func untagResource(r *awsapi.Request) error {
 }
 
 func changeTags(r *awsapi.Request, set []policy.Tag, remove []string) error {
+	if callOf(r).function != nil {
+		return changeFunctionTags(r, set, remove)
+	}
 	key, err := taggedKey(r)
 	if err != nil {
 		return err
@@ -103,4 +130,13 @@ func changeTags(r *awsapi.Request, set []policy.Tag, remove []string) error {
 		return err
 	}
 	return respond(r, http.StatusNoContent, nil)
+}
+
+func changeFunctionTags(r *awsapi.Request, set []policy.Tag, remove []string) error {
+	d, err := loadLatest(r)
+	if err != nil {
+		return err
+	}
+	d.Tags = fsm.MergeTags(d.Tags, set, remove)
+	return d.saveAndRespond(r, http.StatusNoContent, nil)
 }

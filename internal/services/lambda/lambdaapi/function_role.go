@@ -1,0 +1,72 @@
+package lambdaapi
+
+import (
+	"strings"
+
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/servicerole"
+	"holdfast.internal/raftfsm"
+	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
+)
+
+// maxDestination is the maximum length of the ARN of a dead-letter queue or a failure destination.
+const maxDestination = 350
+
+// Terraform's provider retries the errors in this file by AWS's wording, because it attaches a role's policies while it
+// creates the function. Holdfast appends the cause.
+
+func (d *definition) assumption(r *awsapi.Request) servicerole.Assumption {
+	return servicerole.Assumption{
+		RoleARN: d.RoleARN, SourceARN: d.qualifiedARN(r, ""), Identities: r.State.Identities(), Scope: r.Settings.ARNs(), Now: r.State.Now(),
+	}
+}
+
+// checkRole checks the role and the dead-letter queue of a configured function, if the request names either.
+func (d *definition) checkRole(r *awsapi.Request, in *functionInput) error {
+	if in.Role != nil {
+		role, err := r.PassRole(d.RoleARN, d.qualifiedARN(r, ""))
+		if err != nil {
+			return err
+		}
+		denial := "the role " + d.RoleARN + " does not exist in the account " + d.Account
+		if role != nil {
+			denial = new(servicerole.Cache).Assume(d.assumption(r)).Denial
+		}
+		if denial != "" {
+			return errInvalidParameter.With("The role defined for the function cannot be assumed by Lambda: " + denial + ".")
+		}
+	}
+	if d.DeadLetterARN == "" || in.Role == nil && in.DeadLetterConfig == nil {
+		return nil
+	}
+	return d.checkDestination(r, d.DeadLetterARN, "The provided execution role")
+}
+
+// checkDestination checks that the function's role can send failed events to an ARN. subject begins a denial.
+func (d *definition) checkDestination(r *awsapi.Request, arn, subject string) error {
+	var key raftfsm.ResourceKey
+	var action string
+	a, ok := arns.Parse(arn)
+	switch {
+	case !ok || a.Service != "sqs" && a.Service != "sns" || strings.HasSuffix(a.Resource, sqs.FIFOSuffix):
+		return errInvalidParameter.With("Holdfast sends failed events only to standard SQS queues and SNS topics, and not to " + arn + ".")
+	case !r.IsOwnRegion(a.Region):
+		return errInvalidParameter.With(r.ExplainRegion("The queue or topic " + arn + " must be in the same region as the function."))
+	case a.Service == "sqs":
+		key, action = raftfsm.QueueResource(sqs.QueueKey{Account: a.Account, Name: a.Resource}), "SendMessage"
+	default:
+		key, action = raftfsm.TopicResource(sns.TopicKey{Account: a.Account, Name: a.Resource}), "Publish"
+	}
+	destination := r.State.Resource(key)
+	if r.Enforced() { // before the check of existence, which would reveal the names in other accounts
+		if denial := new(servicerole.Cache).Decide(d.assumption(r), destination.Parsed(), nil, a.Service+":"+action).Denial; denial != "" {
+			return errInvalidParameter.With(subject + " does not have permissions to call " + action + " on " + arn + ": " + denial + ".")
+		}
+	}
+	if !destination.Exists {
+		return errInvalidParameter.With("The destination ARN " + arn + " is invalid: it does not exist.")
+	}
+	return nil
+}
