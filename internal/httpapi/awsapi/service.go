@@ -84,6 +84,8 @@ type Action struct {
 	// Upload is the path of a base64 member of the JSON body that may be very large. It is hashed and then replaced with
 	// an empty string; see Request.Upload.
 	Upload []string
+	// InProcess makes the action available through Server.Call although its service is NetworkOnly.
+	InProcess bool
 
 	permission string // the action's name in policies
 }
