@@ -64,7 +64,7 @@ func runSmallNode(t *testing.T, test func(*smallNode)) {
 		c.Memory, c.Buffers = smallMemory, func() int64 { return baseline }
 		c.DiskReserve, c.FreeDisk = smallReserve, func() (int64, error) { return smallReserve + n.disk.Load() - n.stored(), nil }
 		c.Seed.Rules.PurgeWait = 0
-		testenv.Must(t, c.Seed.Set("lambda", "f=http://127.0.0.1/f"))
+		testenv.Must(t, c.Seed.Set("lambda", "f=http://127.0.0.1/f,*=http://{name}.invalid"))
 	}, func(node *admintest.Node) {
 		n.Node = node
 		defer n.consuming.Store(true)

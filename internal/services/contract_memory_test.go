@@ -27,7 +27,7 @@ func runMachine(t *testing.T, test func(c *tenant, reported func() int64)) {
 		testenv.Must(t, err)
 		defer b.Close()
 		c := newTenant(t, b, largeAccount)
-		c.must(c.do(raftfsm.SetSetting{Name: "lambda", Value: "f=http://127.0.0.1/f"}))
+		c.must(c.do(raftfsm.SetSetting{Name: "lambda", Value: "f=http://127.0.0.1/f,*=http://{name}.invalid"}))
 		test(c, func() int64 { return int64(b.Machine.Usage().Sum().Memory) })
 	})
 }

@@ -2,6 +2,7 @@ package services_test
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -48,10 +49,12 @@ type flow struct {
 	isLight bool // the requests have no large bodies, so 300 of them cannot fill a small node
 }
 
+// workloads has an entry for each service, and entries named SERVICE/KIND for its other kinds of definitions.
 func workloads() map[string]workload {
 	return map[string]workload{
 		"sqs": queueWorkload(), "sns": topicWorkload(), "iam": identityWorkload(), "lambda": mappingWorkload(),
 		"cloudwatch": alarmWorkload(), "events": busWorkload(), "scheduler": scheduleWorkload(),
+		"iam/roles": roleWorkload(), "lambda/functions": functionWorkload(),
 	}
 }
 
@@ -61,13 +64,21 @@ func forEachWorkload(t *testing.T, test func(*testing.T, workload)) {
 		if s.State == nil {
 			continue
 		}
-		t.Run(nameOf(s), func(t *testing.T) {
-			w := workloads()[nameOf(s)]
-			if w.definitions.create == nil || w.small == nil || w.exemption == "" && (w.flow == nil || w.costliest == nil || w.slowestMatch == nil) {
-				t.Fatal("workloads has no complete entry for the service")
+		names := []string{nameOf(s)}
+		for _, name := range slices.Sorted(maps.Keys(workloads())) {
+			if strings.HasPrefix(name, nameOf(s)+"/") {
+				names = append(names, name)
 			}
-			test(t, w)
-		})
+		}
+		for _, name := range names {
+			t.Run(name, func(t *testing.T) {
+				w := workloads()[name]
+				if w.definitions.create == nil || w.small == nil || w.exemption == "" && (w.flow == nil || w.costliest == nil || w.slowestMatch == nil) {
+					t.Fatal("workloads has no complete entry for the service")
+				}
+				test(t, w)
+			})
+		}
 	}
 }
 

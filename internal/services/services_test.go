@@ -41,13 +41,14 @@ var (
 
 // member is a node with its API and admin ports, on a real disk and real sockets.
 type member struct {
-	t     *testing.T
-	dir   string
-	node  *cluster.Node
-	api   string // base URL of the API port
-	admin *admin.Port
-	audit *audit.Log
-	trail bytes.Buffer // audit log output; complete only after audit is closed
+	server *httpapi.Server
+	t      *testing.T
+	dir    string
+	node   *cluster.Node
+	api    string // base URL of the API port
+	admin  *admin.Port
+	audit  *audit.Log
+	trail  bytes.Buffer // audit log output; complete only after audit is closed
 }
 
 func listen(t *testing.T) net.Listener {
@@ -79,6 +80,7 @@ func startMember(t *testing.T, list services.List, c cluster.Config) *member {
 	m.api, m.audit = "http://"+port.Addr().String(), audit.New(&m.trail, audit.Config{})
 	api, err := list.NewAPI(node, httpapi.Config{RootKey: rootKey, Audit: m.audit})
 	testenv.Must(t, err)
+	m.server = api
 	t.Cleanup(api.Abort)
 	go api.Serve(port)
 	m.admin = list.NewAdmin(node, admin.Config{

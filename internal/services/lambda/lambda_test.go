@@ -256,13 +256,18 @@ func TestSnapshotRestoresEveryField(t *testing.T) {
 // a log entry, its encoded result or error, and the snapshot section after it. State version 5 is
 // released, so its file must never change.
 func TestReplayRecordedLog(t *testing.T) {
-	const file = "testdata/v5.log"
 	if *record {
-		if err := os.WriteFile(file, replay(t, everyCommand(t)), 0o600); err != nil {
+		if err := os.WriteFile("testdata/v6.log", replay(t, 6, everyCommandOfVersion6(t)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	want, err := os.ReadFile(file)
+	for _, version := range []uint32{5, 6} {
+		t.Run(fmt.Sprint("v", version), func(t *testing.T) { replayFile(t, version) })
+	}
+}
+
+func replayFile(t *testing.T, version uint32) {
+	want, err := os.ReadFile(fmt.Sprintf("testdata/v%d.log", version))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -274,35 +279,18 @@ func TestReplayRecordedLog(t *testing.T) {
 		}
 		entries = append(entries, entry)
 	}
-	for i, line := range bytes.Split(replay(t, entries), []byte("\n")) {
+	for i, line := range bytes.Split(replay(t, version, entries), []byte("\n")) {
 		if recorded := bytes.Split(want, []byte("\n"))[i]; !bytes.Equal(line, recorded) {
 			t.Fatalf("line %d: got\n%s\nwant\n%s", i+1, line, recorded)
 		}
 	}
 }
 
-func everyCommand(t *testing.T) [][]byte {
-	m := newMachine(t, 4) // the first entry contains all settings, whose version 4 encoding no longer changes
-	m.Expect(raftfsm.SetVersion{Version: 5}, "")
-	for _, scenario := range []func(*machine){transitions, accounts, timeouts, pauses} {
-		scenario(m)
-	}
-	m.Expect(full, "")
-	duplicate := full
-	duplicate.UUID = "duplicate"
-	m.Expect(duplicate, lambda.Conflict)
-	m.Expect(lambda.TagMapping{Key: full.Key, Set: []policy.Tag{{Key: "b", Value: "3"}}, Remove: []string{"a"}}, "")
-	// Reads are never in a real log, but nodes forward them in the same encoding.
-	m.Expect(lambda.GetMapping{Key: full.Key}, "")
-	m.Expect(lambda.ListMappings{Account: own, QueueName: "q", Function: "f:live", After: "a", Limit: 1}, "")
-	return m.Log
-}
-
-func replay(t *testing.T, entries [][]byte) (text []byte) {
+func replay(t *testing.T, version uint32, entries [][]byte) (text []byte) {
 	m := emptyMachine(t)
 	for _, entry := range entries {
-		result := m.Replay(entry)
-		text = fmt.Appendf(text, "%x %x %x\n", entry, result, m.Section())
+		result := m.ReplayAt(version, entry)
+		text = fmt.Appendf(text, "%x %x %x\n", entry, result, m.SectionAt(version))
 	}
 	return text
 }

@@ -78,16 +78,22 @@ func (r *Replica) Must(c raftfsm.Command, bodies ...[]byte) raftfsm.Outcome {
 }
 
 // Section returns the snapshot section of the service under test, in state version 5.
-func (r *Replica) Section() (data []byte) {
+func (r *Replica) Section() []byte { return r.SectionAt(5) }
+
+// SectionAt is like Section for any state version.
+func (r *Replica) SectionAt(version uint32) (data []byte) {
 	r.View(func(v raftfsm.View) {
-		v.State(r.service.Name).Snapshot().Encode(5, func(part []byte) { data = append(data, part...) })
+		v.State(r.service.Name).Snapshot().Encode(version, func(part []byte) { data = append(data, part...) })
 	})
 	return data
 }
 
 // Replay applies an entry, and returns the result or error of the service under test as state version 5 encodes it.
-func (r *Replica) Replay(entry []byte) []byte {
-	outcome, f := r.ApplyEntry(entry), fields.Walk{Version: 5}
+func (r *Replica) Replay(entry []byte) []byte { return r.ReplayAt(5, entry) }
+
+// ReplayAt is like Replay for any state version.
+func (r *Replica) ReplayAt(version uint32, entry []byte) []byte {
+	outcome, f := r.ApplyEntry(entry), fields.Walk{Version: version}
 	f.Bool(outcome.Err != nil)
 	for _, kind := range slices.Concat(r.service.Results, r.service.Errors) {
 		for _, v := range []any{outcome.Result, outcome.Err} {
