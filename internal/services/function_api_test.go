@@ -262,11 +262,12 @@ func TestFunctionRequestsAreAuthorizedAndAudited(t *testing.T) {
 	m := startWithFunction(t, `"Tags":{"team":"a"}`)
 	m.rest("POST", pathOfF+"/policy", `{"StatementId":"s",`+snsMayInvoke+`}`, `^201 `)
 	before := m.functionState()
-	const everything, f = `{"Effect":"Allow","Action":"*","Resource":"*"}`, lambdaPrefix + "function:f"
+	const everything = `{"Effect":"Allow","Action":"*","Resource":"*"}`
+	const f, g = lambdaPrefix + "function:f", lambdaPrefix + "function:g"
 	create, grant := functionRequest("g", `"Tags":{"team":"b"},"Layers":["l"]`), `{"StatementId":"t",`+snsMayInvoke+`}`
 	for _, c := range []struct{ action, resource, condition, method, path, body string }{
-		{"lambda:CreateFunction", "*:g", `"aws:RequestTag/team":"b","lambda:Layer":"l"`, "POST", functionsPath, create},
-		{"lambda:TagResource", "*:g", "", "POST", functionsPath, create},
+		{"lambda:CreateFunction", g, `"aws:RequestTag/team":"b","lambda:Layer":"l"`, "POST", functionsPath, create},
+		{"lambda:TagResource", g, "", "POST", functionsPath, create},
 		{"iam:PassRole", executionRole, `"iam:PassedToService":"lambda.amazonaws.com"`, "POST", functionsPath, create},
 		{"iam:PassRole", executionRole, "", "PUT", pathOfF + "/configuration", `{"Role":"` + executionRole + `"}`},
 		{"lambda:GetFunction", f + ":1", `"aws:ResourceTag/team":"a"`, "GET", pathOfF + "?Qualifier=1", ""},
@@ -294,6 +295,7 @@ func TestFunctionRequestsAreAuthorizedAndAudited(t *testing.T) {
 			c.condition = `,"Condition":{"ForAnyValue:StringEquals":{` + c.condition + `}}`
 		}
 		m.allow(account, everything, fmt.Sprintf(`{"Effect":"Deny","Action":%q,"Resource":%q%s}`, c.action, c.resource, c.condition))
+		m.send(userKey, "lambda", "GET", mappingsPath, "", `^200 `) // a malformed policy would deny everything
 		m.send(userKey, "lambda", c.method, c.path, c.body, `^403 AccessDeniedException .* perform: `+c.action+` `)
 		m.send(sigv4.Credentials{}, "", c.method, c.path, c.body, `^403 MissingAuthenticationTokenException `)
 	}

@@ -244,7 +244,7 @@ func TestInvalidMappingRequestsChangeNothing(t *testing.T) {
 		m.rest(method, mappingsPath+"/"+unknownUUID, "", notFound)
 		m.rest(method, mappingsPath+"/x", "", notFound)
 	}
-	m.rest("POST", "/2015-03-31/functions/f/invocations", "{}", `^400 InvalidRequestContentException .*does not host functions`)
+	m.rest("POST", "/2015-03-31/functions/f/invocations", "{}", `^400 InvalidRequestContentException .*does not support Invoke`)
 	if after := fmt.Sprint(m.mappings()); after != before {
 		t.Errorf("got mappings %s, want %s", after, before)
 	}
