@@ -166,7 +166,7 @@ func (s *server) permitRole(r *http.Request, c caller, t target.Target) error {
 	if stored := c.state.RoleByARN(t.RoleARN); stored != nil {
 		role.Tags = policy.Tags(stored.Tags)
 	}
-	if v := s.decide(c.state, c.user, action, role, append(awsapi.PassRoleKeys(t.SourceARN), s.requestFacts(r)...)); !v.Allowed() {
+	if v := s.decide(c.user, action, role, append(awsapi.PassRoleKeys(t.SourceARN), s.requestFacts(r, c)...)); !v.Allowed() {
 		return refusef(http.StatusForbidden, "%s", s.explain(c.user, action, role, v))
 	}
 	return nil

@@ -71,8 +71,8 @@ func (h *fakeHandler) lastRequest() delivery.Request {
 	return h.last
 }
 
-// executionRole creates a role that may send to every queue and topic of the account.
-func executionRole() iam.Update {
+// failureRole creates a role that may send to every queue and topic of the account.
+func failureRole() iam.Update {
 	return iam.Update{Changes: []iam.Change{
 		iam.CreateRole{Account: account, Role: "exec", Trust: `{"Statement":{"Effect":"Allow","Principal":{"Service":"lambda.amazonaws.com"},"Action":"sts:AssumeRole"}}`},
 		iam.PutRolePolicy{Account: account, Role: "exec", Policy: "send", Document: `{"Statement":{"Effect":"Allow","Action":["sqs:SendMessage","sns:Publish"],"Resource":"*"}}`},
@@ -104,7 +104,7 @@ func (n *denyNode) defineThrowing(deadLetterARN string, config function.EventInv
 		}
 	})
 	if revision == 0 {
-		n.apply(executionRole())
+		n.apply(failureRole())
 	}
 	n.apply(putThrowingFunction(revision, deadLetterARN, config))
 }
@@ -382,7 +382,7 @@ func TestThrowingHandlerYieldsOneRecordAcrossAFailover(t *testing.T) {
 	members := startCluster(t, services.All(), func(c *cluster.Config) { c.Seed.Minute = time.Second })
 	c := members[0].ruleClient()
 	members[0].apply(raftfsm.SetSetting{Name: "lambda", Value: "throws=" + handler.URL})
-	members[0].apply(executionRole())
+	members[0].apply(failureRole())
 	members[0].apply(putThrowingFunction(0, "", function.EventInvoke{OnFailure: c.createQueue("failed", nil)}))
 	c.putRuleOn("default", "r", eventtypes.Target{Arn: new(throwingFunction)})
 	id := c.putEvent("{}")

@@ -84,6 +84,9 @@ type Action struct {
 	// OwnCredential actions are unsigned, and verify a credential in their parameters. As with a signature, a valid one
 	// passes even while other requests from the client's address are throttled. See Request.RejectCredential.
 	OwnCredential bool
+	// Upload is the path of a base64 member of the JSON body that may be very large. It is hashed and then replaced with
+	// an empty string; see Request.Upload.
+	Upload []string
 	// InProcess makes the action available through Server.Call although its service is NetworkOnly.
 	InProcess bool
 
