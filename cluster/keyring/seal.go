@@ -1,6 +1,7 @@
 package keyring
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -16,13 +17,27 @@ const maxResealSize = 8 << 20
 
 var errTooManyKeys = errors.New("there are more access keys than fit in one log entry")
 
-// Check returns a *MissingError if r cannot decrypt the secrets in s.
+// Check returns a *MissingError, which may be wrapped, if r cannot decrypt the secrets in s.
 func (r *Ring) Check(s *iam.State) error {
 	if s.MasterKey() == "" {
 		return nil
 	}
 	_, err := r.find(s.MasterKey())
-	return err
+	if err == nil {
+		return nil
+	}
+	// Session keys are created implicitly, so an operator who has removed every access key may not know of them.
+	var first *iam.Role
+	count := 0
+	for key := range s.Keys() {
+		role := s.Signer(key.ID)
+		if role == nil {
+			return err
+		}
+		first, count = cmp.Or(first, role), count+1
+	}
+	return fmt.Errorf("%w, or, if it is lost, revoke the sessions of every role (%d left): holdfast role revoke --account %s %s",
+		err, count, first.Account, first.Name)
 }
 
 // InUse returns the fingerprint of the master key for a new secret in s: the key of the existing secrets or, if there

@@ -5,8 +5,8 @@ import "holdfast.internal/raftfsm"
 // StartNeeds lists the keys that a node needs in addition to its data directory.
 type StartNeeds struct {
 	MasterKey string // fingerprint of the key that encrypts the secrets; empty if none does
-	// RootKey is set if authentication is enforced and either no user exists or an operator has
-	// subscriptions to resume.
+	// RootKey is set if authentication is enforced and either nobody else can authenticate or an
+	// operator has subscriptions to resume.
 	RootKey bool
 	// Encrypted is set if the directory itself needs a master key. StartNeedsOf cannot derive this from the state.
 	Encrypted bool
@@ -17,6 +17,6 @@ func StartNeedsOf(v raftfsm.View) StartNeeds {
 	enforced := v.Settings().Access == raftfsm.PoliciesEnforce
 	return StartNeeds{
 		MasterKey: v.Identities().MasterKey(),
-		RootKey:   enforced && (!v.Identities().HasUsers() || len(v.Topics().Paused()) > 0),
+		RootKey:   enforced && (!v.Identities().HasCallers() || len(v.Topics().Paused()) > 0),
 	}
 }

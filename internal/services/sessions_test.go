@@ -235,3 +235,22 @@ func TestMappingOfASessionIsAuthorizedAsItsRole(t *testing.T) {
 		n.expectDelivery(p, false)
 	})
 }
+
+func TestRevokingSessionsRecoversFromALostMasterKey(t *testing.T) {
+	t.Parallel()
+	list, dir := services.All(), t.TempDir()
+	m := startMember(t, list, cluster.Config{DataDir: dir, Keyring: masterKeys(t, 0)})
+	m.apply(createSessionRole(admintest.Statement("Allow", "sqs:*", "*")))
+	old := m.assumeSessionRole()
+	testenv.Must(t, m.node.Close())
+
+	m = startMember(t, list, cluster.Config{DataDir: dir, Keyring: masterKeys(t, 1)})
+	m.queryAs(old, "sqs", listAction, "^503 .*lacks the master key")
+	m.queryAs(rootCredentials, "sts", assumeAction, "^503 .*lacks the master key")
+	_, reasons := m.node.Ready()
+	testenv.Contains(t, strings.Join(reasons, "\n"), "holdfast role revoke --account "+account+" app")
+	m.apply(revokeSessions)
+	await(t, "readiness", func() bool { ready, _ := m.node.Ready(); return ready })
+	m.queryAs(m.assumeSessionRole(), "sqs", listAction, "^200 ")
+	m.queryAs(old, "sqs", listAction, "^403 .*InvalidClientTokenId")
+}

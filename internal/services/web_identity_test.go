@@ -190,7 +190,7 @@ func TestBadWebIdentityTokensAreRejected(t *testing.T) {
 	m.match("stored key", m.assume(otherWebRole, forged), admitted)
 	m.match("stored key of another account", m.assume(webRole, forged), unsigned)
 
-	testenv.Must(t, m.audit.Close())
+	testenv.Must(t, m.audit.Close(t.Context()))
 	if trail := m.trail.String(); !strings.Contains(trail, `"subjectFromWebIdentityToken":"`+testissuer.Subject) || strings.Contains(trail, "eyJ") {
 		t.Errorf("got the audit log %s, want the subject and no token", trail)
 	}

@@ -63,7 +63,7 @@ func (f *serveFlags) checkAccess(node *cluster.Node) error {
 	case !enforced && f.neverOpen():
 		return cmdutil.UsageError("%s is reachable from the network and authentication is disabled: use a loopback address, "+
 			"or pass --insecure until you have run `holdfast settings set access enforce`", f.exposedPort())
-	case enforced && !f.bringsKeys() && !node.Identities().HasUsers():
+	case enforced && !f.bringsKeys() && !node.Identities().HasCallers():
 		return cmdutil.UsageError("authentication is required, but there is no user and no root key: %s", rootKeyAdvice)
 	}
 	return nil

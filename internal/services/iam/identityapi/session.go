@@ -31,7 +31,10 @@ const (
 // uncheckedRoleID is the role ID in the sessions of a role that does not exist, which only open access issues.
 const uncheckedRoleID = "AROAUNCHECKEDSESSIONS"
 
-var errValidation = awsapi.Error{Code: "ValidationError", Status: http.StatusBadRequest}
+var (
+	errValidation       = awsapi.Error{Code: "ValidationError", Status: http.StatusBadRequest}
+	errSealedSessionKey = awsapi.Unavailable.With("This node lacks the master key needed for the role's session key. Try another node, or check --master-key-file.")
+)
 
 // sessionRequest is what the actions that assume a role have in common.
 type sessionRequest struct {
@@ -122,7 +125,7 @@ func issueSession(r *request, s sessionRequest) (err error) {
 		return addSessionKey(r, s)
 	default:
 		if key, err = r.State.Keyring().Open(s.role.SessionKey); err != nil {
-			return iamError(err)
+			return errSealedSessionKey // the node's readiness check reports the details
 		}
 	}
 	credentials, ok := rolesession.Issue(t, key)
@@ -150,7 +153,7 @@ func addSessionKey(r *request, s sessionRequest) error {
 	}
 	sealed, err := r.State.Keyring().Seal(s.identities, iam.SessionKeyID(s.role.ID), rolesession.NewKey())
 	if err != nil {
-		return iamError(err)
+		return errSealedSessionKey
 	}
 	add := iam.AddSessionKey{Account: s.account, Role: s.role.Name, RoleID: s.role.ID, Secret: sealed}
 	_, err = awsapi.Do[iam.Updated](r, iam.Update{Changes: []iam.Change{add}})
