@@ -145,7 +145,7 @@ func TestPermissionsAreKeptByQualifier(t *testing.T) {
 	want := `{"Sid":"s","Effect":"Allow","Principal":{"Service":"sns.amazonaws.com"},"Action":"lambda:InvokeFunction","Resource":"` + lambdaPrefix + `function:f",` +
 		`"Condition":{"ArnLike":{"AWS:SourceArn":"arn:aws:sns:us-east-1:` + account + `:t"},"StringEquals":{"AWS:SourceAccount":"` + account + `"}}}`
 	m.rest("POST", policy, `{"StatementId":"s",`+snsMayInvoke+`}`, `^409 ResourceConflictException `)
-	m.rest("POST", policy+"?Qualifier=1", `{"StatementId":"s","Action":"lambda:*","Principal":"`+otherAccount+`"}`, `^201 .*`+otherAccount+`:root.*function:f:1`)
+	m.rest("POST", policy+"?Qualifier=1", `{"StatementId":"s","Action":"lambda:*","Principal":"`+otherAccount+`"}`, `^201 .*AWS\\":\\"`+otherAccount+`\\".*function:f:1`)
 	if got := m.rest("GET", policy, "", `^200 `)["Policy"]; added["Statement"] != want || got != `{"Version":"2012-10-17","Id":"default","Statement":[`+want+`]}` {
 		t.Errorf("got %v and the policy %v, want %s", added, got, want)
 	}

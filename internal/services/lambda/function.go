@@ -35,7 +35,7 @@ func (s *State) putFunction(e fsm.Entry, f function.Function) (any, error) {
 		return nil, &Error{Code: Stale}
 	case len(f.Tags) > MaxTags:
 		return nil, &Error{Code: TooManyTags}
-	case !found && share.Limit(MaxFunctions).Free(e.Version(), s.functions.Usage(), f.Account) == 0:
+	case !found && len(s.functions) >= MaxFunctions && share.Limit(MaxFunctions).Free(e.Version(), s.functions.Usage(), f.Account) == 0:
 		return nil, &Error{Code: TooManyFunctions}
 	}
 	e.Invalidate(f.ResourceID())

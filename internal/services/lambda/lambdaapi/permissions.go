@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/httpapi/awsapi"
-	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 )
 
@@ -87,16 +86,14 @@ func (p *permission) check() error {
 	return v.err()
 }
 
-func (p *permission) statement(partition arns.Partition, resource string) statement {
+func (p *permission) statement(resource string) statement {
 	s := statement{Sid: *p.StatementID, Effect: "Allow", Action: *p.Action, Resource: resource, Condition: map[string]map[string]string{}}
 	switch name := *p.Principal; {
 	case name == "*":
 		s.Principal = name
-	case arns.IsAccountID(name):
-		s.Principal = map[string]string{"AWS": partition.Root(name)}
 	case servicePrincipal.MatchString(name):
 		s.Principal = map[string]string{"Service": name}
-	default:
+	default: // AWS turns an account ID into an ARN, which Terraform's provider would then replace in every plan
 		s.Principal = map[string]string{"AWS": name}
 	}
 	s.require("ArnLike", "AWS:SourceArn", p.SourceARN)
@@ -146,7 +143,7 @@ func addPermission(r *awsapi.Request) error {
 	if err := ref.checkQualifier(r, d); err != nil {
 		return err
 	}
-	added := in.statement(r.Settings.Partition, d.qualifiedARN(r, ref.qualifier))
+	added := in.statement(d.qualifiedARN(r, ref.qualifier))
 	if _, err := policy.Parse(policyText([]statement{added})); err != nil || *in.Principal != "*" && strings.ContainsAny(*in.Principal, "*?") {
 		return errInvalidParameter.With("The provided principal was invalid. Use a service such as sns.amazonaws.com, an account ID, " +
 			"the ARN of a user or role without wildcards, or *.")
