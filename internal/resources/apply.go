@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,16 +40,18 @@ type applier struct {
 	Options
 
 	// These maps are complete before the first step starts.
-	outcomes map[*resource]*outcome
-	roles    map[string]*outcome
-	queues   map[string]*outcome
-	topics   map[string]*outcome
-	buses    map[string]*outcome
-	groups   map[string]*outcome
+	outcomes  map[*resource]*outcome
+	roles     map[string]*outcome
+	functions map[string]*outcome
+	queues    map[string]*outcome
+	topics    map[string]*outcome
+	buses     map[string]*outcome
+	groups    map[string]*outcome
 
 	subscribed map[string]func() (map[endpoint]string, error) // lists a topic's existing subscriptions; keyed by topic name
 
-	managedPolicies func() (iamList, error) // lists the policies that roles can attach
+	managedPolicies     func() (iamList, error) // lists the policies that roles can attach
+	requireAllFunctions func() error            // valid once the functions have been applied
 }
 
 // Apply creates and updates the resources of a file. A resource that the cluster rejects is listed in the
@@ -64,6 +67,8 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 		newStage(a, "queues", file.queues, a.applyQueue),
 		newStage(a, "redrive policies", redriven, a.applyRedrivePolicy),
 		newStage(a, "topics", file.topics, a.applyTopic),
+		// Functions come after their failure destinations, and before everything that invokes them.
+		newStage(a, "functions", file.functions, a.applyFunction),
 		newStage(a, "subscriptions", file.subscriptions, a.applySubscription),
 		// Mappings come after redrive policies, so that no message is consumed before its queue has one.
 		newStage(a, "event source mappings", file.mappings, a.applyMapping),
@@ -72,8 +77,9 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 		newStage(a, "buses", file.buses, a.applyBus),
 		newStage(a, "rules", file.rules, a.applyRule),
 		newStage(a, "schedule groups", file.groups, a.applyGroup),
-		// Schedules come last, because a schedule can fire immediately.
+		// Schedules are created last, because a schedule can fire immediately.
 		newStage(a, "schedules", file.schedules, a.applySchedule),
+		newStage(a, "old grants", file.roles, a.removeOldGrants),
 	} {
 		if err = run(ctx); err != nil {
 			break
@@ -84,6 +90,7 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 		roles:         remaining(a, &report, file.roles),
 		queues:        remaining(a, &report, file.queues),
 		topics:        remaining(a, &report, file.topics),
+		functions:     remaining(a, &report, file.functions),
 		subscriptions: remaining(a, &report, file.subscriptions),
 		mappings:      remaining(a, &report, file.mappings),
 		alarms:        remaining(a, &report, file.alarms),
@@ -105,9 +112,15 @@ func newApplier(ctx context.Context, clients *awsclient.Clients, file *File, opt
 	a := &applier{
 		Clients: &caching, Options: options, outcomes: map[*resource]*outcome{}, queues: map[string]*outcome{},
 		topics: map[string]*outcome{}, buses: map[string]*outcome{}, groups: map[string]*outcome{},
-		roles: map[string]*outcome{}, subscribed: map[string]func() (map[endpoint]string, error){},
+		roles: map[string]*outcome{}, functions: map[string]*outcome{}, subscribed: map[string]func() (map[endpoint]string, error){},
 	}
 	a.managedPolicies = untilSuccess(func() (iamList, error) { return a.listIAM(ctx, "ListPolicies", nil) })
+	a.requireAllFunctions = sync.OnceValue(func() (err error) {
+		for _, f := range file.functions {
+			err = cmp.Or(err, a.requireFunction(f.name))
+		}
+		return err
+	})
 	for _, r := range file.all() {
 		a.outcomes[r] = &outcome{}
 	}
@@ -119,6 +132,9 @@ func newApplier(ctx context.Context, clients *awsclient.Clients, file *File, opt
 	}
 	for _, t := range file.topics {
 		a.topics[t.name] = a.outcomes[&t.resource]
+	}
+	for _, f := range file.functions {
+		a.functions[f.name] = a.outcomes[&f.resource]
 	}
 	for _, b := range file.buses {
 		a.buses[b.name] = a.outcomes[&b.resource]
@@ -248,6 +264,14 @@ func errorCode(err error) string {
 		return api.ErrorCode()
 	}
 	return ""
+}
+
+// ignoreCode returns nil if err has the API error code, and otherwise err.
+func ignoreCode(err error, code string) error {
+	if code != "" && errorCode(err) == code {
+		return nil
+	}
+	return err
 }
 
 func is[E error](err error) bool {

@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -23,7 +24,7 @@ const (
 )
 
 // raceCodes are the error codes of a write after another client has created, changed or deleted the mapping.
-var raceCodes = []string{"ResourceConflictException", "ResourceInUseException", "ResourceNotFoundException"}
+var raceCodes = []string{conflictCode, "ResourceInUseException", notFoundCode}
 
 // existingMapping is a mapping as the API describes it.
 type existingMapping struct {
@@ -45,7 +46,7 @@ func (e transitionError) Error() string {
 }
 
 func (a *applier) applyMapping(ctx context.Context, m *sourceMapping, o *outcome) error {
-	if err := requireApplied(a.queues[m.queue], "queue", m.queue); err != nil {
+	if err := cmp.Or(requireApplied(a.queues[m.queue], "queue", m.queue), a.requireFunction(m.function)); err != nil {
 		return err
 	}
 	for attempt := 1; ; attempt++ {

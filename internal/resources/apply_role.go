@@ -37,7 +37,7 @@ func (a *applier) applyRole(ctx context.Context, r *role, o *outcome) error {
 	if err == nil && (!a.DryRun || !o.created) {
 		err = a.applyRolePolicies(ctx, r, o, attach)
 	}
-	o.done = err == nil
+	o.done = err == nil && len(o.oldGrants) == 0
 	return err
 }
 
@@ -114,9 +114,4 @@ func unescapeDocument(encoded string) string {
 	return text
 }
 
-func ignoreNoSuchEntity(err error) error {
-	if errorCode(err) == "NoSuchEntity" {
-		return nil
-	}
-	return err
-}
+func ignoreNoSuchEntity(err error) error { return ignoreCode(err, "NoSuchEntity") }

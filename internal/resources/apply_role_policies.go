@@ -65,6 +65,10 @@ func (a *applier) applyRolePolicies(ctx context.Context, r *role, o *outcome, at
 			return err
 		}
 	}
+	if o.oldGrants = nil; postponed == nil {
+		o.oldGrants = slices.DeleteFunc(slices.Clone(removals), func(c policyChange) bool { return !c.isGrant() })
+		removals = slices.DeleteFunc(removals, policyChange.isGrant)
+	}
 	for _, c := range slices.Concat(removals, postponed) {
 		if err := a.changePolicy(ctx, o, c); err != nil {
 			return err
@@ -88,14 +92,15 @@ func (a *applier) inlineChanges(ctx context.Context, r *role) (changes []policyC
 	if err != nil {
 		return nil, err
 	}
-	declared := slices.Sorted(maps.Keys(r.inline))
+	want := a.inlinePolicies(r)
+	declared := slices.Sorted(maps.Keys(want))
 	undeclared := slices.DeleteFunc(have.PolicyNames, func(name string) bool { return hasFold(declared, name) })
 	for _, name := range slices.Concat(declared, undeclared) {
 		var stored struct{ PolicyDocument string }
 		if err := ignoreNoSuchEntity(a.IAM(ctx, "GetRolePolicy", r.parameters("PolicyName", name), &stored)); err != nil {
 			return nil, err
 		}
-		switch d := (Difference{inlinePrefix + name, unescapeDocument(stored.PolicyDocument), r.inline[name]}); {
+		switch d := (Difference{inlinePrefix + name, unescapeDocument(stored.PolicyDocument), want[name]}); {
 		case d.From == d.To || policy.Equal(d.From, d.To):
 		case d.To == "":
 			changes = append(changes, policyChange{d, "DeleteRolePolicy", r.parameters("PolicyName", name)})

@@ -25,7 +25,7 @@ func (a *applier) endpointOf(protocol, masked string) endpoint {
 
 func (a *applier) applySubscription(ctx context.Context, s *subscription, o *outcome) error {
 	want := maps.Clone(s.attributes)
-	err := cmp.Or(requireApplied(a.topics[s.topic], "topic", s.topic), requireApplied(a.queues[s.queue], "queue", s.queue))
+	err := cmp.Or(requireApplied(a.topics[s.topic], "topic", s.topic), requireApplied(a.queues[s.queue], "queue", s.queue), a.requireFunction(s.function))
 	if d := s.deadLetter; d != nil {
 		want[redriveAttribute] = d.policy(a.QueueARN(d.queue))
 		err = cmp.Or(err, requireApplied(a.queues[d.queue], "queue", d.queue))
@@ -37,7 +37,7 @@ func (a *applier) applySubscription(ctx context.Context, s *subscription, o *out
 	if err != nil {
 		return err
 	}
-	address := s.endpointIn(a.QueueARN)
+	address := s.endpointIn(a.Scope, a.Account)
 	switch arn := existing[a.endpointOf(s.protocol.String(), sns.MaskedEndpoint(s.protocol, address))]; arn {
 	case "":
 		if !a.DryRun {

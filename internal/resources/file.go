@@ -12,6 +12,7 @@ type File struct {
 	roles         []*role
 	queues        []*queue
 	topics        []*topic
+	functions     []*function
 	subscriptions []*subscription
 	mappings      []*sourceMapping
 	alarms        []*alarm
@@ -27,8 +28,8 @@ type File struct {
 func (f *File) Len() int { return len(f.all()) }
 
 func (f *File) all() []*resource {
-	return slices.Concat(commons(f.roles), commons(f.queues), commons(f.topics), commons(f.subscriptions), commons(f.mappings),
-		commons(f.alarms), commons(f.buses), commons(f.rules), commons(f.groups), commons(f.schedules))
+	return slices.Concat(commons(f.roles), commons(f.queues), commons(f.topics), commons(f.functions), commons(f.subscriptions),
+		commons(f.mappings), commons(f.alarms), commons(f.buses), commons(f.rules), commons(f.groups), commons(f.schedules))
 }
 
 func commons[R declared](all []R) []*resource {
@@ -59,12 +60,12 @@ type queue struct {
 	senders    []sender
 }
 
-// sender is a declared topic that delivers messages or dead letters to a queue.
+// sender is a declared topic that delivers messages or dead letters to a queue, or invokes a function.
 type sender struct {
 	topic string
-	// queueARN is set if the subscription refers to the queue by ARN. The ARN may name a queue of the same name in
+	// arn is set if the subscription refers to the receiver by ARN. The ARN may name one of the same name in
 	// another account or region, which can be checked only against the cluster.
-	queueARN string
+	arn string
 }
 
 // deadLetter is a RedrivePolicy that refers to its queue by name.
@@ -85,7 +86,8 @@ type subscription struct {
 	topic      string
 	protocol   sns.Protocol
 	queue      string // name of a declared queue; empty if endpoint is set
-	endpoint   string // any endpoint other than a declared queue
+	function   string // name of a function; empty if queue or endpoint is set
+	endpoint   string // any other endpoint
 	deadLetter *deadLetter
 }
 

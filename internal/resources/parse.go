@@ -30,7 +30,8 @@ var anyScope = arns.Scope{Region: anyRegion}
 // parser collects all problems of a file instead of stopping at the first.
 type parser struct {
 	file          File
-	roles         map[string]*role // keyed by lowercase name
+	roles         map[string]*role     // keyed by lowercase name
+	functions     map[string]*function // keyed by lowercase name
 	queues        map[string]*queue
 	topics, buses map[string]bool
 	problems      []Problem
@@ -49,9 +50,9 @@ func Parse(data []byte) (*File, []Problem) {
 func parseDocument(document *yamlfile.Document) (*File, []Problem) {
 	p := &parser{
 		roles: map[string]*role{}, queues: map[string]*queue{}, topics: map[string]bool{}, buses: map[string]bool{},
-		mappings: map[*yaml.Node][]entry{},
+		functions: map[string]*function{}, mappings: map[*yaml.Node][]entry{},
 	}
-	var alarms, buses, groups []entry // these refer to queues and topics, so they are read later
+	var functions, alarms, buses, groups []entry // these refer to queues and topics, so they are read later
 	for _, section := range p.entries(document.Root, "the file", "queues: {orders: {}}") {
 		switch {
 		case section.key == "roles":
@@ -66,6 +67,8 @@ func parseDocument(document *yamlfile.Document) (*File, []Problem) {
 			for _, e := range p.entries(section.value, "topics", "events: {}") {
 				p.parseTopic(e)
 			}
+		case section.key == "functions":
+			functions = p.entries(section.value, "functions", "resize: {Timeout: 60}")
 		case section.key == "alarms":
 			alarms = p.entries(section.value, "alarms", "orders-backlog: {queue: orders}")
 		case section.key == "buses":
@@ -73,10 +76,14 @@ func parseDocument(document *yamlfile.Document) (*File, []Problem) {
 		case section.key == "scheduleGroups":
 			groups = p.entries(section.value, "scheduleGroups", "default: {schedules: {}}")
 		case !strings.HasPrefix(section.key, "x-"): // x- keys can hold YAML anchors, as in Docker Compose
-			p.unknownKey(section, "the file", []string{"queues", "topics", "alarms", "buses", "scheduleGroups", "roles"})
+			p.unknownKey(section, "the file", []string{"queues", "topics", "alarms", "buses", "scheduleGroups", "roles", "functions"})
 		}
 	}
 	p.linkQueues()
+	for _, e := range functions {
+		p.parseFunction(e)
+	}
+	p.linkFunctions()
 	for _, e := range alarms {
 		p.parseAlarm(e)
 	}

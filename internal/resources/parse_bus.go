@@ -80,6 +80,9 @@ func (p *parser) parseRuleTarget(declaration entry, r *rule) {
 		_, hasPolicy := q.attributes[policyAttribute]
 		t.destination.needsRole = !hasPolicy // as with subscriptions, access is granted automatically only if the queue declares no Policy
 	}
+	if t.destination.kind == "function" {
+		t.destination.needsRole = p.declaredFunction(t.destination.name) != nil
+	}
 	request := func() targetsRequest {
 		e := t.entry(anyScope, anyAccount)
 		e.relocate()

@@ -44,7 +44,7 @@ func (p *parser) parseTargetMembers(target entry, what string, settings any) (d 
 	return d, members
 }
 
-// requireDeclared checks that a referenced queue, topic or bus is declared. Functions cannot be checked offline.
+// requireDeclared checks that a referenced queue, topic or bus is declared. A function may be only an entry of the lambda setting.
 func (p *parser) requireDeclared(kind, name string, line int, what string) {
 	switch {
 	case kind == "queue":

@@ -62,7 +62,7 @@ func TestEachMistakeNamesItsLineAndCause(t *testing.T) {
 		{s + "{queue: typo}", `line 5: subscription t -> typo: queue "typo" is not declared`},
 		{s + "{queue: q.}", `line 5: subscription of t: invalid queue name "q."`},
 		{s + "{queue: f.fifo}", "line 5: subscription t -> f.fifo: invalid endpoint: "},
-		{s + "{queue: q, protocol: sqs}", "line 5: subscription of t: set either queue, or protocol and endpoint"},
+		{s + "{queue: q, protocol: sqs}", "line 5: subscription of t: set either queue, function, or protocol and endpoint"},
 		{s + "{protocol: ftp, endpoint: x}", `line 5: subscription of t: unknown protocol "ftp"`},
 		{s + "{protocol: https, endpoint: 'http://u:secret@h/'}", "line 5: subscription t -> http://u:****@h/: invalid endpoint"},
 		{s + "{queue: q}\n      - {queue: q}", "line 6: subscription t -> q is already declared on line 5"},

@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"holdfast.internal/internal/lib/yamlfile"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -25,7 +26,7 @@ var (
 	topicKeys = append(sns.SettableTopicAttributes(), "subscriptions", "tags")
 
 	subscriptionKeys = []string{
-		"queue", "protocol", "endpoint", "deadLetter",
+		"queue", "function", "protocol", "endpoint", "deadLetter",
 		"DeliveryPolicy", "FilterPolicy", "FilterPolicyScope", "RawMessageDelivery", "RedrivePolicy", "SubscriptionRoleArn",
 	}
 )
@@ -126,7 +127,7 @@ func (p *parser) parseSubscription(item *yaml.Node, t *topic) *subscription {
 	var attributes []entry
 	for _, e := range p.entries(yamlfile.Resolve(item), s.label, "{queue: orders}") {
 		switch e.key {
-		case "queue", "protocol", "endpoint":
+		case "queue", "function", "protocol", "endpoint":
 			target[e.key], _ = p.text(e, s.label)
 		case "deadLetter":
 			s.deadLetter = p.parseDeadLetter(e, s.label, "{queue: events-dlq}", "queue")
@@ -156,6 +157,9 @@ func (p *parser) parseTarget(s *subscription, target map[string]string) bool {
 			return false
 		}
 		s.label = "subscription " + s.topic + " -> " + s.queue
+	case target["function"] != "" && len(target) == 1:
+		s.protocol, s.function = sns.Lambda, target["function"]
+		s.label = maskPasswords("subscription " + s.topic + " -> function " + s.function)
 	case target["protocol"] != "" && target["endpoint"] != "" && len(target) == 2:
 		s.protocol, s.endpoint = sns.ParseProtocol(target["protocol"]), target["endpoint"]
 		if s.protocol == 0 {
@@ -164,10 +168,10 @@ func (p *parser) parseTarget(s *subscription, target map[string]string) bool {
 		}
 		s.label = "subscription " + s.topic + " -> " + sns.MaskedEndpoint(sns.HTTP, s.endpoint)
 	default:
-		p.failf(s.line, "%s: set either queue, or protocol and endpoint", s.label)
+		p.failf(s.line, "%s: set either queue, function, or protocol and endpoint", s.label)
 		return false
 	}
-	if invalid := sns.ValidateEndpoint(sns.TopicKey{Name: s.topic}, s.protocol, s.endpointIn(anyQueueARN)); invalid != nil {
+	if invalid := sns.ValidateEndpoint(sns.TopicKey{Name: s.topic}, s.protocol, s.endpointIn(anyScope, anyAccount)); invalid != nil {
 		hint := ""
 		if s.protocol == sns.SQS && s.queue == "" && !strings.HasPrefix(s.endpoint, "arn:") {
 			hint = "; to subscribe a declared queue, write {queue: NAME}"
@@ -178,16 +182,19 @@ func (p *parser) parseTarget(s *subscription, target map[string]string) bool {
 	return true
 }
 
-func (s *subscription) endpointIn(queueARN func(name string) string) string {
-	if s.queue != "" {
-		return queueARN(s.queue)
+func (s *subscription) endpointIn(scope arns.Scope, account string) string {
+	switch {
+	case s.queue != "":
+		return scope.Queue(arns.Key{Account: account, Name: s.queue})
+	case s.function != "":
+		return scope.Function(arns.Key{Account: account, Name: s.function})
 	}
 	return s.endpoint
 }
 
 // parseSubscriptionAttributes checks the attributes one by one, so that an error has the line of its attribute.
 func (p *parser) parseSubscriptionAttributes(s *subscription, entries []entry) {
-	c := sns.Subscribe{Topic: sns.TopicKey{Name: s.topic}, Protocol: s.protocol, Endpoint: s.endpointIn(anyQueueARN)}
+	c := sns.Subscribe{Topic: sns.TopicKey{Name: s.topic}, Protocol: s.protocol, Endpoint: s.endpointIn(anyScope, anyAccount)}
 	var scope []sns.Attribute // the FilterPolicyScope attribute, which determines the valid filter policies
 	check := func(line int, key string, a sns.Attribute) string {
 		c.Attributes = append(slices.Clip(scope), a)

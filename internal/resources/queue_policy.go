@@ -14,7 +14,7 @@ func (a *applier) declaredSenders(q *queue) (topicARNs []string) {
 		return nil
 	}
 	for _, s := range q.senders {
-		if s.queueARN == "" || a.IsQueue(s.queueARN, q.name) {
+		if s.arn == "" || a.IsQueue(s.arn, q.name) {
 			topicARNs = append(topicARNs, a.TopicARN(s.topic))
 		}
 	}

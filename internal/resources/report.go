@@ -9,8 +9,8 @@ import (
 	"holdfast.internal/policy"
 )
 
-// Report is the result of Apply, in the order of the file: roles, queues, topics, subscriptions, event source
-// mappings, alarms, buses, rules, schedule groups, then schedules.
+// Report is the result of Apply, in the order of the file: roles, queues, topics, functions, subscriptions, event
+// source mappings, alarms, buses, rules, schedule groups, then schedules.
 type Report struct {
 	Changes   []Change  `json:"changes"`
 	Unchanged int       `json:"unchanged"`
@@ -96,7 +96,8 @@ type outcome struct {
 	rejection   string
 	warning     string
 
-	redrivePolicy string // the queue's RedrivePolicy when the queue was read
+	redrivePolicy string         // the queue's RedrivePolicy when the queue was read
+	oldGrants     []policyChange // the removals that wait for the functions
 }
 
 // add enters a resource into the report, and reports whether it matches the file now.

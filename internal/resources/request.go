@@ -48,10 +48,12 @@ func (p *parser) parseRequestTags(members map[string]entry, what string, limit i
 	return p.parseTags(e, what, limit, func(_, _ string) error { return nil })
 }
 
-// existsCodes are the error codes of a create request after another client has created the resource.
-var existsCodes = []string{"ResourceAlreadyExistsException", "ConflictException", "EntityAlreadyExists"}
+const conflictCode, notFoundCode = "ResourceConflictException", "ResourceNotFoundException"
 
-func isNotFound(err error) bool { return errorCode(err) == "ResourceNotFoundException" }
+// existsCodes are the error codes of a create request after another client has created the resource.
+var existsCodes = []string{"ResourceAlreadyExistsException", "ConflictException", "EntityAlreadyExists", conflictCode}
+
+func isNotFound(err error) bool { return errorCode(err) == notFoundCode }
 
 // reconcile reads a resource, and then creates or updates it. If the resource is missing, read returns nil
 // or a ResourceNotFoundException.

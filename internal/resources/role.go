@@ -15,6 +15,7 @@ type role struct {
 	inline   map[string]string // documents by policy name
 	attach   []string          // names or ARNs of managed policies
 	tags     map[string]string
+	grants   []grant
 }
 
 // roleSettings are the members of CreateRole that a file can declare.

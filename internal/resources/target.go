@@ -9,10 +9,10 @@ import (
 )
 
 // defaultRole is a placeholder for targets that name no role. A schedule must have one, and a rule's target that has
-// one needs no Allow in its queue's policy.
+// one needs no Allow in the policy of its queue or function.
 const defaultRole = "role/holdfast-resources"
 
-// destination is where a rule or a schedule delivers, unless the file gives ARNs.
+// destination is where a rule, a schedule or a function delivers, unless the file gives ARNs.
 type destination struct {
 	kind, name string // kind is a key of arnOf, such as "queue"; name is the resource's name
 	deadLetter string // the name of a declared queue
@@ -26,6 +26,14 @@ var arnOf = map[string]func(arns.Scope, arns.Key) string{
 	"topic":    arns.Scope.Topic,
 	"bus":      func(s arns.Scope, k arns.Key) string { return events.BusKey{Account: k.Account, Name: k.Name}.ARN(s) },
 	"function": arns.Scope.Function,
+}
+
+// arn returns the ARN that the destination has in an account, or "" if the file names none.
+func (d destination) arn(scope arns.Scope, account string) string {
+	if d.kind == "" {
+		return ""
+	}
+	return arnOf[d.kind](scope, arns.Key{Account: account, Name: d.name})
 }
 
 // targetSettings are the members that the targets of rules and schedules have in common.
@@ -47,9 +55,7 @@ type retryPolicy struct {
 
 // resolve returns the settings with the ARNs that a destination has in an account.
 func (s targetSettings) resolve(d destination, scope arns.Scope, account string) targetSettings {
-	if d.kind != "" {
-		s.Arn = arnOf[d.kind](scope, arns.Key{Account: account, Name: d.name})
-	}
+	s.Arn = cmp.Or(d.arn(scope, account), s.Arn)
 	if d.deadLetter != "" {
 		s.DeadLetterConfig.Arn = scope.Queue(arns.Key{Account: account, Name: d.deadLetter})
 	}
@@ -75,7 +81,7 @@ func (s *targetSettings) relocate() {
 
 // requireDestination rejects a target that refers to a rejected resource.
 func (a *applier) requireDestination(d destination) error {
-	declared := map[string]map[string]*outcome{"queue": a.queues, "topic": a.topics, "bus": a.buses}
+	declared := map[string]map[string]*outcome{"queue": a.queues, "topic": a.topics, "bus": a.buses, "function": a.functions}
 	return cmp.Or(requireApplied(declared[d.kind][d.name], d.kind, d.name), requireApplied(a.queues[d.deadLetter], "queue", d.deadLetter),
 		a.requireRole(d.role))
 }

@@ -31,6 +31,7 @@ type Broker struct {
 	*awsclient.Clients
 	Events    *eventbridge.Client
 	Scheduler *scheduler.Client
+	Call      func(*http.Request) (*http.Response, error) // the transport of Clients
 
 	Node    *cluster.Node        // set by StartNode; nil if the broker was created by Start
 	Machine *testmachine.Machine // set by Start; nil if the broker was created by StartNode
@@ -102,7 +103,7 @@ func StartNodeOf(all services.List, options ...func(*cluster.Config)) (*Broker, 
 func newBroker(api *httpapi.Server, settings raftfsm.Settings, stop func() error) *Broker {
 	root := httpapi.Principal{Account: settings.Account, APIURL: apiURL}
 	call := func(r *http.Request) (*http.Response, error) { return api.Call(r, root) }
-	b := &Broker{Clients: awsclient.New(settings.ARNs(), settings.Account, true, call), api: api, stop: stop}
+	b := &Broker{Clients: awsclient.New(settings.ARNs(), settings.Account, true, call), Call: call, api: api, stop: stop}
 	b.Events, b.Scheduler = eventbridge.NewFromConfig(b.SDKConfig(root)), scheduler.NewFromConfig(b.SDKConfig(root))
 	return b
 }

@@ -18,6 +18,14 @@ type eventInvokeOptions struct {
 	DestinationConfig                              struct{ OnSuccess, OnFailure destination }
 }
 
+func (o *eventInvokeOptions) checkLimits() error {
+	var v violations
+	v.between("maximumRetryAttempts", o.MaximumRetryAttempts, 0, 2)
+	v.between("maximumEventAgeInSeconds", o.MaximumEventAgeInSeconds, 60, 21_600)
+	v.length("destinationConfig.onFailure.destination", o.DestinationConfig.OnFailure.Destination, maxDestination)
+	return v.err()
+}
+
 type destination struct {
 	Destination string `json:",omitempty"`
 }
@@ -58,11 +66,8 @@ func eventInvokeResponse(r *awsapi.Request, d *definition, ref functionRef) any 
 func putFunctionEventInvokeConfig(r *awsapi.Request) error {
 	in, ref := &callOf(r).function.eventInvokeOptions, refOf(r)
 	onFailure := in.DestinationConfig.OnFailure.Destination
-	var v violations
-	v.between("maximumRetryAttempts", in.MaximumRetryAttempts, 0, 2)
-	v.between("maximumEventAgeInSeconds", in.MaximumEventAgeInSeconds, 60, 21_600)
-	if v.length("destinationConfig.onFailure.destination", onFailure, maxDestination); len(v) > 0 {
-		return v.err()
+	if err := in.checkLimits(); err != nil {
+		return err
 	}
 	if in.DestinationConfig.OnSuccess.Destination != "" {
 		return errInvalidParameter.With("Holdfast does not support OnSuccess destinations. Remove it, and let the handler send its result.")

@@ -106,6 +106,14 @@ func (p *permission) statement(partition arns.Partition, resource string) statem
 	return s
 }
 
+func (p *permission) checkPrincipal(added statement) error {
+	if _, err := policy.Parse(policyText([]statement{added})); err != nil || *p.Principal != "*" && strings.ContainsAny(*p.Principal, "*?") {
+		return errInvalidParameter.With("The provided principal was invalid. Use a service such as sns.amazonaws.com, an account ID, " +
+			"the ARN of a user or role without wildcards, or *.")
+	}
+	return nil
+}
+
 // require adds a condition, unless value is nil.
 func (s *statement) require(operator, key string, value *string) {
 	if value == nil {
@@ -147,9 +155,8 @@ func addPermission(r *awsapi.Request) error {
 		return err
 	}
 	added := in.statement(r.Settings.Partition, d.qualifiedARN(r, ref.qualifier))
-	if _, err := policy.Parse(policyText([]statement{added})); err != nil || *in.Principal != "*" && strings.ContainsAny(*in.Principal, "*?") {
-		return errInvalidParameter.With("The provided principal was invalid. Use a service such as sns.amazonaws.com, an account ID, " +
-			"the ARN of a user or role without wildcards, or *.")
+	if err := in.checkPrincipal(added); err != nil {
+		return err
 	}
 	if indexOfStatement(statements, added.Sid, added.Resource) >= 0 {
 		return errConflict.With("The statement id (" + added.Sid + ") provided already exists. Please provide a new statement id, or remove the existing statement.")
