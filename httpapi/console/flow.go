@@ -138,7 +138,7 @@ func (v *request) loadFlow(query viewQuery, limit int) (*flowView, error) {
 		for _, s := range subjects {
 			box := boxes[s]
 			group = append(group, *box)
-			_, _ = fmt.Fprint(picture, box.ID, box.Label, box.Note, box.Missing, box.Findings, box.More, len(box.Figures), box.Arrows)
+			_, _ = fmt.Fprint(picture, box.ID, box.Label, box.Note, box.Roles, box.Missing, box.Findings, box.More, len(box.Figures), box.Arrows)
 		}
 		if len(group) == 1 && group[0].Arrows == nil {
 			f.Unconnected = append(f.Unconnected, group[0])

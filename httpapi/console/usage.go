@@ -58,6 +58,8 @@ func (v *request) usageOf(s trouble.Subject, listed ...trouble.SubjectType) *usa
 // useOf describes the other end of an arrow, if that depends on s. The dead-letter queues of s do not.
 func useOf(s trouble.Subject, a flow.Arrow) (found use, ok bool) {
 	switch {
+	case a.To == s && a.DeadLetters && a.From.Type == flow.FunctionSubject:
+		found = use{a.From, "sends failed events to it"}
 	case a.To == s && a.DeadLetters:
 		found = use{a.From, "uses it as a dead-letter queue"}
 	case a.To == s && a.From.Type == cloudwatchadmin.AlarmSubject:

@@ -63,11 +63,7 @@ func (b *Builder) Destination(arn string) trouble.Subject {
 }
 
 // AddBox adds a resource that exists.
-func (b *Builder) AddBox(box Box) {
-	n := b.node(box.Subject)
-	box.Owner = cmp.Or(box.Owner, n.Owner)
-	n.Box = box
-}
+func (b *Builder) AddBox(box Box) { b.node(box.Subject).Box = box }
 
 // AddArrow adds an arrow, unless it leads to the zero Subject. Parallel arrows become one, which is off only if all
 // are, and has a problem if any has.
@@ -97,7 +93,7 @@ func (b *Builder) node(s trouble.Subject) *node {
 	n := b.graph.bySubject[s]
 	if n == nil {
 		n = &node{Box: Box{Subject: s, Missing: true}, index: len(b.graph.nodes)}
-		if s.Type == FunctionSubject { // no policy can name a function, whether or not it exists
+		if s.Type == FunctionSubject { // like an entry of the lambda setting, until it is created
 			n.Owner = accountSubject(s.Account)
 		}
 		b.graph.bySubject[s], b.graph.nodes = n, append(b.graph.nodes, n)

@@ -5,6 +5,9 @@
 package flow
 
 import (
+	"slices"
+	"strings"
+
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )
@@ -28,6 +31,7 @@ type Box struct {
 	Owner trouble.Subject `json:"owner,omitzero"`
 	Title string          `json:"title,omitempty"` // shown instead of the name
 	Note  string          `json:"note,omitempty"`  // such as "paused", or a schedule expression
+	Roles []string        `json:"roles,omitempty"` // the names of the roles that the resource or its targets act as
 
 	Depths  []Depth `json:"depths,omitempty"`
 	Traffic Traffic `json:"traffic,omitzero"`
@@ -38,6 +42,13 @@ type Box struct {
 	Severity trouble.Severity `json:"severity,omitempty"` // of the worst finding, ignoring advice
 	Findings []string         `json:"findings,omitempty"` // their kinds, worst first
 	More     int              `json:"more,omitempty"`     // neighbors that the map omits for lack of space
+}
+
+// AddRole adds the role with an ARN to Roles, unless the ARN is empty.
+func (b *Box) AddRole(arn string) {
+	if name := arn[strings.LastIndexByte(arn, '/')+1:]; name != "" && !slices.Contains(b.Roles, name) {
+		b.Roles = append(b.Roles, name)
+	}
 }
 
 // Depth is a number of messages that wait in a resource.

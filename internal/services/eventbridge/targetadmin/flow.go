@@ -25,11 +25,12 @@ func Examined(b *flow.Builder, facts *trouble.Facts, of trouble.SubjectType) map
 	return targets
 }
 
-// AddSource adds the box of a rule or schedule, with the pending deliveries and the arrows of its targets.
+// AddSource adds the box of a rule or schedule, with the roles, the pending deliveries and the arrows of its targets.
 func AddSource(b *flow.Builder, box flow.Box, targets []*targetfacts.Target) {
 	pending := 0
 	for _, t := range targets {
 		pending += t.Pending
+		box.AddRole(t.RoleARN)
 		b.AddArrow(flow.Arrow{From: box.Subject, To: b.Destination(t.ARN), Off: t.Idle, Problem: deliveryProblem(t)})
 		deadLetters := flow.Arrow{From: box.Subject, To: b.Destination(t.DeadLetterARN), DeadLetters: true, Off: t.Idle}
 		if t.DeadLetterDenial == target.Denied && !t.Idle {

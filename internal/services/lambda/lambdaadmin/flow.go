@@ -3,10 +3,14 @@ package lambdaadmin
 import (
 	"cmp"
 
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/function"
+	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/internal/trouble/flow"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )
@@ -25,11 +29,44 @@ func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
 	traffic := s.addMappings(b, mappings)
 	for _, f := range allFunctions(s.directory()) {
 		box := flow.Box{Subject: b.FunctionOf(f.Account, f.Name)}
-		if box.Traffic = traffic[box.Subject]; f.Held() {
-			box.Note = string(lambdaworker.StallHeld)
+		if box.Traffic = traffic[box.Subject]; f.Created {
+			s.addCreated(b, facts, box, &f)
+		} else { // it is a part of the settings, so whoever may read the account sees it
+			box.Owner = trouble.Subject{Type: trouble.AccountSubject, Account: box.Account, Name: box.Account}
+			b.AddBox(box)
 		}
-		b.AddBox(box)
 	}
+}
+
+// addCreated adds the box of a created function, and the arrows of its failed events.
+func (s *service) addCreated(b *flow.Builder, facts *trouble.Facts, box flow.Box, f *invocation.Function) {
+	if box.AddRole(f.Definition.RoleARN); !f.HasURL() {
+		box.Note = "no URL"
+	} else if f.Held() {
+		box.Note = string(lambdaworker.StallHeld)
+	}
+	b.AddBox(box)
+	for _, arn := range []string{cmp.Or(f.Definition.EventInvoke, &function.EventInvoke{}).OnFailure, f.Definition.DeadLetterARN} {
+		arrow := flow.Arrow{From: box.Subject, To: b.Destination(arn), DeadLetters: true}
+		if arn != "" && facts.AccessEnforced && !s.maySend(f.Definition, target.ParseDestination(arn), facts.Now) {
+			arrow.Problem = flow.Denied
+		}
+		b.AddArrow(arrow)
+	}
+}
+
+// maySend reports whether a function's role may send failed events to a queue or topic.
+func (s *service) maySend(f *function.Function, to target.Destination, now sqs.Time) (allowed bool) {
+	key, action := raftfsm.ResourceKey{Account: to.Account, Name: to.Name, Topic: to.Kind == target.Topic}, "sqs:SendMessage"
+	if key.Topic {
+		action = "sns:Publish"
+	}
+	s.node.View(func(v raftfsm.View) {
+		scope := v.Settings().ARNs()
+		as := servicerole.Assumption{RoleARN: f.RoleARN, SourceARN: f.ARN(scope), Identities: v.Identities(), Scope: scope, Now: now}
+		allowed = s.roles.Decide(as, v.Resource(key).Parsed(), nil, action).Denial == ""
+	})
+	return allowed
 }
 
 // addDenials marks the arrows of denied mappings and subscriptions.
@@ -51,14 +88,14 @@ func (s *service) addMappings(b *flow.Builder, mappings []lambda.Mapping) map[tr
 	latest := cmp.Or(s.latestStats.Load(), &timedStats{})
 	traffic := map[trouble.Subject]flow.Traffic{}
 	for _, m := range mappings {
-		function, active := b.FunctionOf(m.Account, m.Function), m.Enabled && m.Status != lambda.Deleting
-		arrow := flow.Arrow{From: queueSubject(m), To: function, Off: !active}
+		to, active := b.FunctionOf(m.Account, m.Function), m.Enabled && m.Status != lambda.Deleting
+		arrow := flow.Arrow{From: queueSubject(m), To: to, Off: !active}
 		if active {
 			arrow.Problem = mappingProblem(&m, latest.stats[m.UUID])
 		}
 		b.AddArrow(arrow)
 		if latest.stats != nil {
-			traffic[function] = flow.Traffic{Name: "queue messages", Total: traffic[function].Total + latest.stats[m.UUID].Invoked, At: latest.at}
+			traffic[to] = flow.Traffic{Name: "queue messages", Total: traffic[to].Total + latest.stats[m.UUID].Invoked, At: latest.at}
 		}
 	}
 	return traffic
