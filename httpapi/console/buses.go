@@ -79,7 +79,7 @@ func destinationLink(arn string) endpointLink {
 	case target.Bus:
 		return endpointLink{"bus " + to.Name, rulePath(to.Account, to.Name)}
 	case target.Function:
-		return endpointLink{"function " + to.Name, functionPath(to.Name)}
+		return endpointLink{"function " + to.Name, functionPath(to.Account, to.Name)}
 	}
 	return endpointLink{Text: arn}
 }

@@ -45,7 +45,7 @@ func subjectPath(s trouble.Subject) string {
 	case s.Type == trouble.ScheduleGroupSubject, s.Type == trouble.ScheduleSubject:
 		return schedulePath(s.Account, s.Name)
 	case s.Type == flow.FunctionSubject:
-		return functionPath(s.Name)
+		return functionPath(s.Account, s.Name)
 	case s.Type == roleSubject:
 		return "/role" + roleQuery(s.Account, s.Name)
 	case s.Account != "":
@@ -100,6 +100,8 @@ func (v *request) fixFor(f trouble.Finding) action {
 		return action{Label: "Edit mappings", Path: q.Path() + "#mappings", Denied: v.mayChangeMappings("Update", account)}
 	case "alarm alarm-no-subscriber", "alarm alarm-metric-unknown", "alarm blind-alarm":
 		return relabeled(v.editAlarmButton(account, name), "Edit alarm")
+	case "function function-unbound":
+		return relabeled(v.bindButton(account+"/"+name), "Bind URL")
 	case "queue paused":
 		return v.pauseButton(q, true)
 	case "queue parked-groups":

@@ -15,15 +15,18 @@ import (
 var (
 	doneNouns = []string{
 		"queue", "topic", "subscription", "bus", "rule", "target", "schedule", "schedule group", "alarm", "alarm actions", "mapping", "function", "redrive",
-		"sessions",
+		"sessions", "URL",
 	}
-	doneVerbs = []string{"created", "pending", "updated", "enabled", "disabled", "deleted", "started", "canceled", "added", "removed", "revoked", "unchanged"}
+	doneVerbs = []string{
+		"created", "pending", "updated", "enabled", "disabled", "deleted", "started", "canceled", "added", "removed", "revoked", "unchanged",
+		"bound", "unbound",
+	}
 	// doneAdvice is for the changes that have no effect by themselves.
 	doneAdvice = map[string]string{
 		"subscription pending": " Delivery starts after the endpoint confirms the subscription.",
 		"bus created":          " Events reach no target until the bus has a rule.",
 		"rule created":         " It delivers nothing until it has a target.",
-		"function added":       " To invoke it, map a queue to it, or make it the target of a rule or schedule.",
+		"URL bound":            " To invoke a function, map a queue to it, or make it the target of a rule or schedule.",
 	}
 )
 

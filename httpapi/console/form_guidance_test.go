@@ -128,7 +128,7 @@ func TestFindingsAboutTargetsAndMappingsLeadToTheirFix(t *testing.T) {
 	s.ordersRule(`{"Id":"a","Arn":"` + shipARN + `"}`)
 	s.skip(time.Minute)
 	rule := s.get("/rule" + ordersRuleQuery)
-	s.click(s.click(s.click(rule, "Edit targets"), "function ship"), "Add function").want(200, `value="ship"`)
+	s.click(s.click(s.click(rule, "Edit targets"), "function ship"), "Bind URL").want(200, `value="ship"`)
 
 	s.addShip()
 	mapped := s.queue("mapped")
@@ -136,7 +136,7 @@ func TestFindingsAboutTargetsAndMappingsLeadToTheirFix(t *testing.T) {
 	s.eventBridge("RemoveTargets", `{"Rule":"orders","Ids":["a"]}`).want(200)
 	s.apply(raftfsm.SetSetting{Name: "lambda", Value: ""})
 	s.awaitText("/console"+mapped.page, "mapping-stalled")
-	s.click(s.click(s.click(s.get(mapped.page), "Edit mappings"), "ship"), "Add function").want(200, `value="ship"`)
+	s.click(s.click(s.click(s.get(mapped.page), "Edit mappings"), "ship"), "Bind URL").want(200, `value="ship"`)
 }
 
 func TestFormsRejectNewReferencesToMissingTopicsAndFunctions(t *testing.T) {

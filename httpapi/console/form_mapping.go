@@ -55,7 +55,7 @@ func (v *request) mayChangeMappings(verb, account string) error {
 func (v *request) mappingOrigin(account, queue string) (trouble.Subject, []crumb) {
 	origin, crumbs := queueSubject(account, queue), []crumb{{"Queues", "/queues"}}
 	if function := v.httpRequest.FormValue("function"); function != "" {
-		origin, crumbs = functionSubject(function), []crumb{{"Functions", "/functions"}}
+		origin, crumbs = functionSubject(account, function), []crumb{{"Functions", "/functions"}}
 	}
 	if origin.Name != "" {
 		crumbs = append(crumbs, crumb{bodies.Field(origin.Name), subjectPath(origin)})
@@ -63,10 +63,11 @@ func (v *request) mappingOrigin(account, queue string) (trouble.Subject, []crumb
 	return origin, crumbs
 }
 
-// suggestFunctions offers the functions that the user may see, or says how to add the first.
+// suggestFunctions offers the account's functions that the user may see, or says how to add the first.
 func (v *request) suggestFunctions(f *resourceForm) {
 	var list lambdaadmin.FunctionList
-	if v.may(http.MethodGet, "/functions") != nil || v.get("/functions", &list) != nil {
+	route := "/functions" + viewQuery{"account": f.Account}.With()
+	if v.may(http.MethodGet, route) != nil || v.get(route, &list) != nil {
 		return
 	}
 	var names []string
@@ -74,7 +75,7 @@ func (v *request) suggestFunctions(f *resourceForm) {
 		names = append(names, function.Name)
 	}
 	if f.suggest(names, "FunctionName"); names == nil {
-		f.Intro = "No function is available yet. To add one, open Functions and choose Add function, which only an operator may do."
+		f.Intro = "No function is available yet. To add one, open Functions and choose Bind URL, which only an operator may do."
 	}
 }
 

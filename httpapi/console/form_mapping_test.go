@@ -23,10 +23,10 @@ func (s *site) settledMapping(state lambda.Status) (m lambda.Mapping) {
 func TestMappingForms(t *testing.T) {
 	s := newSiteWith(t, services.All())
 	q := s.queue("orders")
-	s.click(s.get(q.page), "Create mapping").want(200, "choose Add function")
+	s.click(s.get(q.page), "Create mapping").want(200, "choose Bind URL")
 	s.apply(raftfsm.SetSetting{Name: "lambda", Value: "ship=http://127.0.0.1:1/"})
 	s.click(s.get("/function?name=ship"), "Create mapping").want(200, `name="original.FunctionName" value="ship"`, `<option value="orders">`)
-	form := s.click(s.get(q.page), "Create mapping").want(200, `<option value="ship">`).lacks("Add function")
+	form := s.click(s.get(q.page), "Create mapping").want(200, `<option value="ship">`).lacks("Bind URL")
 	typed := []string{"FunctionName", "ship", "MaximumConcurrency", "3", "ReportBatchItemFailures", "true", "Filters", `[{"body":{"n":[1.0]}}, {"body":["<i>"]}]`}
 	for _, bad := range [][2]string{
 		{"FunctionName", "nope"},
@@ -93,7 +93,7 @@ func TestFunctionFormsChangeOnlyTheirFunction(t *testing.T) {
 		}
 	}
 	s.apply(raftfsm.SetSetting{Name: "lambda", Value: secretive})
-	form := s.click(s.get("/functions").lacks("hunter2", "sesame"), "Add function")
+	form := s.click(s.get("/functions").lacks("hunter2", "sesame"), "Bind URL")
 	typed := []string{"Name", "ship", "URL", "http://127.0.0.1:1/a"}
 	for _, bad := range [][2]string{
 		{"Name", "a b"}, {"Name", ".."}, {"Name", "a=http://x/?"}, {"URL", "ftp://x"}, {"URL", "http://x/,b=http://y"}, {"URL", "http://u:****@x"},
@@ -102,21 +102,21 @@ func TestFunctionFormsChangeOnlyTheirFunction(t *testing.T) {
 	}
 	s.submit(form, append(typed, "Name", "pay")...).want(409, "already exists").pointsAt(t, "Name")
 	s.submit(form, typed...)
-	shown := s.submit(form, typed...).want(200, "Function added", "30 s", "32 calls")
-	edit := s.click(shown, "Edit")
-	s.submit(edit, "URL", "http://127.0.0.1:1/b").want(200, "Function updated")
+	shown := s.submit(form, typed...).want(200, "URL bound", "30 s", "32 calls")
+	edit := s.click(shown, "Edit URL")
+	s.submit(edit, "URL", "http://127.0.0.1:1/b").want(200, "URL updated")
 	wantSetting(secretive + ",ship=http://127.0.0.1:1/b")
-	s.submit(s.click(s.get("/function?name=pay").lacks("hunter2", "sesame"), "Edit").lacks("hunter2")).want(200, "Function unchanged")
+	s.submit(s.click(s.get("/function?name=pay").lacks("hunter2", "sesame"), "Edit URL").lacks("hunter2")).want(200, "URL unchanged")
 
 	s.queue("orders")
 	s.submit(s.click(shown, "Create mapping"), "Queue", "orders", "FunctionName", "ship:live").want(200)
 	s.get("/function?name=ship:live").want(200, "no URL of its own")
-	confirmation := s.click(shown, "Remove…").want(200, "1 event source mapping")
+	confirmation := s.click(shown, "Unbind…").want(200, "1 event source mapping")
 	for range 2 {
-		s.submit(confirmation).want(200, "Function removed")
+		s.submit(confirmation).want(200, "URL unbound")
 	}
 	s.submit(edit, "URL", "http://127.0.0.1:1/c").want(404)
-	s.click(s.get("/functions"), "ship:live").want(200, "not configured", ">orders</a>", "Add function")
+	s.click(s.get("/functions"), "ship:live").want(200, "not configured", ">orders</a>", "Bind URL")
 	s.get("/function?name=call+us").want(404)
 
 	s.signInAs(ownAccount, "*")

@@ -32,11 +32,11 @@ var ruleTargetGroups = []fieldGroup{
 			Member: "InputTransformer.InputTemplate", Aliases: []string{"InputTransformer.InputTemplate"},
 		},
 	}},
-	{Legend: "Access", Folded: true, Fields: []field{{
-		Name: "UseRole", Label: "Deliver with a role", Kind: checkboxField, Parameter: true, Default: "true",
-		Help: "Keeps the target's role (RoleArn), or sets a placeholder. A real role needs permission to send. Without a role, a queue's policy " +
-			"may have to allow the rule. An explicit Deny applies either way.",
-	}}},
+}
+
+var placeholderField = field{
+	Name: "UseRole", Label: "Without a role, use a placeholder", Kind: checkboxField, Parameter: true, Default: "true",
+	Help: "With neither, the policy of the queue or function may have to allow the rule. An explicit Deny applies either way.",
 }
 
 // notInTargetID matches the characters of a function's name that a target's ID cannot have.
@@ -76,13 +76,17 @@ func noSuchTarget(id string) error {
 }
 
 func (v *request) changeRuleTarget(a *api, f *resourceForm, t awsObject) error {
+	if err := v.changeTarget(a, f, t, ruleTargetGroups); err != nil {
+		return err
+	}
 	switch {
-	case f.value("UseRole") == "true" && f.changed("UseRole"):
-		t.set("RoleArn", cmp.Or(t.text("RoleArn"), a.Scope.Partition.IAM(a.Account, placeholderRole)))
-	case f.value("UseRole") != "true" && f.Original["UseRole"] == "true":
+	case a.shownRole(t) != "", !f.changed(placeholderField.Name) && !f.changed(roleField.Name):
+	case f.value(placeholderField.Name) == "true":
+		t["RoleArn"] = a.placeholderARN()
+	default:
 		delete(t, "RoleArn")
 	}
-	return v.changeTarget(a, f, t, ruleTargetGroups)
+	return nil
 }
 
 func (v *request) addTargetButton(r ruleRef) action {
@@ -94,13 +98,13 @@ func (v *request) addTargetButton(r ruleRef) action {
 // addTarget does not read the rule for its page, because the node may not have applied the rule's creation yet.
 func addTarget(v *request, r ruleRef) error {
 	f := formBehind(v.addTargetButton(r), "Add target to "+r.Name, r.Account, r.crumbs())
-	f.Groups = slices.Clone(ruleTargetGroups)
+	f.Groups = f.withRole(ruleTargetGroups, "events", placeholderField)
 	f.Groups[0].Fields = append(slices.Clone(destinationFields), field{
 		Name: "Id", Label: "Target ID", Parameter: true, Help: "Optional. Unique within the rule. The default is the target's name.",
 	})
 	f.load(v, nil)
 	return f.serve(v, func(a *api) (string, error) {
-		ctx, t := v.httpRequest.Context(), awsObject{"RoleArn": a.Scope.Partition.IAM(a.Account, placeholderRole)}
+		ctx, t := v.httpRequest.Context(), awsObject{"RoleArn": a.placeholderARN()}
 		if err := v.changeRuleTarget(a, f, t); err != nil {
 			return "", err
 		}
@@ -123,12 +127,12 @@ func (v *request) editTargetButton(r ruleRef, id string) action {
 func editTarget(v *request, r ruleRef) error {
 	id := v.httpRequest.URL.Query().Get("id")
 	f := formBehind(v.editTargetButton(r, id), "Edit target "+id+" of "+r.Name, r.Account, r.crumbs())
-	f.Groups = ruleTargetGroups
+	f.Groups = f.withRole(ruleTargetGroups, "events", placeholderField)
 	return f.serveEdit(v, objectEdit{
 		noun: "target", next: r.subject(), read: r.target(id), write: r.putTarget,
 		values: func(a *api, t awsObject) map[string]string {
 			values := a.targetValues(t, ruleTargetGroups)
-			values["UseRole"] = strconv.FormatBool(t["RoleArn"] != nil)
+			values[placeholderField.Name] = strconv.FormatBool(t["RoleArn"] != nil)
 			return values
 		},
 		change: func(a *api, t awsObject) error { return v.changeRuleTarget(a, f, t) },

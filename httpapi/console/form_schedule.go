@@ -81,12 +81,12 @@ func createSchedule(v *request) error {
 		}
 	}
 	own := scheduleOwnGroups(eventsNameField(64), group, initialStateField, eventsDescriptionField)
-	f.loadCreation(v, slices.Concat(own, scheduleTargetGroups), map[string]string{"GroupName": v.httpRequest.URL.Query().Get("group")})
+	f.loadCreation(v, f.withRole(slices.Concat(own, scheduleTargetGroups), "scheduler"), map[string]string{"GroupName": v.httpRequest.URL.Query().Get("group")})
 	return f.serveCreation(v, func(a *api) (string, error) {
 		s := scheduleRef{nestedRef{f.Account, cmp.Or(f.value("GroupName"), scheduler.DefaultGroup), f.value("Name")}}
 		schedule := awsObject{
 			"GroupName": s.Parent, "ClientToken": f.Hidden["token"], "FlexibleTimeWindow": awsObject{"Mode": "OFF"},
-			"Target": map[string]any{"RoleArn": a.Scope.Partition.IAM(a.Account, placeholderRole)},
+			"Target": map[string]any{"RoleArn": a.placeholderARN()},
 		}
 		if err := v.changeSchedule(a, f, schedule, own); err != nil {
 			return "", err
@@ -101,7 +101,7 @@ func (v *request) editScheduleButton(s scheduleRef) action {
 
 func editSchedule(v *request, s scheduleRef) error {
 	f, own := formBehind(v.editScheduleButton(s), "Edit schedule "+s.Name, s.Account, s.crumbs()), scheduleOwnGroups(eventsDescriptionField)
-	f.Groups = slices.Concat(own, scheduleTargetGroups)
+	f.Groups = f.withRole(slices.Concat(own, scheduleTargetGroups), "scheduler")
 	return f.serveEdit(v, objectEdit{
 		noun: "schedule", next: s.subject(), read: s.describe, write: s.update,
 		values: func(a *api, schedule awsObject) map[string]string {

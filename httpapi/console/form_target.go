@@ -8,12 +8,7 @@ import (
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/eventbridge/events"
-	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
-
-// placeholderRole is the RoleArn of new targets. The role need not exist: a schedule must name one, and a rule's
-// target with a placeholder needs no Allow in its queue's policy.
-const placeholderRole = "role/holdfast-console"
 
 // The fields that the targets of rules and schedules have in common.
 var (
@@ -81,6 +76,7 @@ func (a *api) destinationOf(arn string) (kind, name string) {
 func (a *api) targetValues(t awsObject, groups []fieldGroup) map[string]string {
 	values := t.fieldValues(a, groups)
 	values["TargetType"], values["Destination"] = a.destinationOf(t.text("Arn"))
+	values[roleField.Name] = a.shownRole(t)
 	return values
 }
 
@@ -96,6 +92,9 @@ func (v *request) changeTarget(a *api, f *resourceForm, t awsObject, groups []fi
 		if err := v.requireDestination(a, f, "DeadLetterQueue", a.queueARN(queue)); err != nil {
 			return err
 		}
+	}
+	if err := v.changeRole(a, f, t); err != nil {
+		return err
 	}
 	return f.overlay(a, t, groups)
 }
@@ -114,19 +113,9 @@ func (v *request) missingDestination(a *api, arn string) string {
 	kind, name := a.destinationOf(arn)
 	route := map[string]string{
 		"queue": pathOf("queues", a.Account, name), "topic": pathOf("topics", a.Account, name), "bus": busRef{a.Account, name}.route("", nil, "limit", 1),
-		"function": "/functions",
+		"function": functionRoute(a.Account, name),
 	}[kind]
-	if route == "" || v.may(http.MethodGet, route) != nil {
-		return ""
-	}
-	var missing bool
-	if kind == "function" {
-		var list lambdaadmin.FunctionList // also empty for a user who may not see the functions
-		missing = v.get(route, &list) == nil && (len(list.Functions) > 0 || v.session.Caller.Operator) && newFunctionRow(list, name).Entry == nil
-	} else {
-		missing = isMissing(v.get(route, nil))
-	}
-	if !missing {
+	if route == "" || v.may(http.MethodGet, route) != nil || !isMissing(v.get(route, nil)) {
 		return ""
 	}
 	return fmt.Sprintf("the %s %.80q does not exist", kind, name)

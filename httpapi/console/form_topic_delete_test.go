@@ -18,7 +18,7 @@ func TestDeleteSubscriptionAndTopic(t *testing.T) {
 	s.apply(raftfsm.SetSetting{Name: "lambda", Value: "ship=http://127.0.0.1:1/"})
 	s.subscribeToNews("lambda", "arn:aws:lambda:us-east-1:"+ownAccount+":function:ship")
 	s.sns("Publish", "TopicArn", newsARN, "Message", "m")
-	confirmation = s.click(s.get(newsPath).want(200, "function?name=ship"), "Delete…").want(200, "1 subscription and 1 pending delivery.")
+	confirmation = s.click(s.get(newsPath).want(200, "function?account="+ownAccount+"&name=ship"), "Delete…").want(200, "1 subscription and 1 pending delivery.")
 	s.submit(confirmation, "Confirmation", "new").want(400).pointsAt(t, "Confirmation")
 	for range 2 {
 		s.submit(confirmation, "Confirmation", "news").want(200, "Topic deleted")

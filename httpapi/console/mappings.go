@@ -24,7 +24,7 @@ type mappingRow struct {
 	Actions actionBar
 }
 
-// mappingCard returns the section for the page that origin names: by account and queue, or by function.
+// mappingCard returns the section for the page that origin names: by account, and by queue or function.
 func (v *request) mappingCard(mappings []lambdaadmin.Mapping, origin viewQuery, cells map[string]string) mappingCard {
 	card := mappingCard{
 		liveCells: liveCells{live{Cells: cells}}, OfFunction: origin["function"] != "", OwnAccount: v.session.Caller.Account,

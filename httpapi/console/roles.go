@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"holdfast.internal/httpapi/admin"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 	"holdfast.internal/trouble"
 )
@@ -35,6 +36,17 @@ func (v *request) seesRoles() bool {
 type roleRow struct {
 	admin.Role
 	Account string
+}
+
+// roleOf returns the account and name in a role's ARN.
+func roleOf(arn string) roleRow {
+	a, _ := arns.Parse(arn)
+	return roleRow{admin.Role{Name: arn[strings.LastIndexByte(arn, '/')+1:]}, a.Account}
+}
+
+func roleLink(arn string) endpointLink {
+	_, pathAndName, _ := strings.Cut(arn, "/")
+	return endpointLink{pathAndName, roleOf(arn).Path()}
 }
 
 // Path returns the path of the role's page.

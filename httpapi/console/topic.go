@@ -124,7 +124,7 @@ func (t shownTopic) Endpoint(text string) endpointLink {
 	own, _ := arns.Parse(t.ARN)
 	arn, ok := arns.Parse(text)
 	if to := target.ParseDestination(text); to.Kind == target.Function && to.Region == own.Region {
-		return endpointLink{text, functionPath(to.Name)}
+		return endpointLink{text, functionPath(to.Account, to.Name)}
 	}
 	if !ok || arn.Service != "sqs" || arn.Region != own.Region {
 		return endpointLink{Text: text}

@@ -104,6 +104,7 @@ var adminBodies = []any{
 	lambdaadmin.FunctionDetails{},
 	lambdaadmin.FunctionEnvironment{},
 	lambdaadmin.FunctionList{},
+	lambdaadmin.FunctionRef{},
 	scheduleradmin.Schedule{},
 }
 

@@ -13,15 +13,15 @@ test("a function is added, mapped to a queue, fixed and watched in the browser a
   };
 
   await page.goto(node.url("/functions"));
-  await follow("Add function");
-  await save("Add function", { Name: "ship", URL: `http://127.0.0.1:${port}/broken` });
+  await follow("Bind URL");
+  await save("Bind URL", { Name: "ship", URL: `http://127.0.0.1:${port}/broken` });
   await follow("Create mapping");
   await save("Create mapping", { Queue: "orders" });
   await node.send("orders", "parcel");
   await expect(main.getByRole("cell", { name: /404/ })).toBeVisible();
   await picture(page, "function-failing", wide);
 
-  await follow("Edit");
+  await follow("Edit URL");
   await save("Save", { URL: `http://127.0.0.1:${port}/fixed` });
   await node.send("orders", "second parcel");
   await expect(

@@ -68,6 +68,9 @@ export function tour(shop: Shop): Stop[] {
     { name: "alarm-delete", path: `/alarm/delete?account=${account}&name=${text}`, quotes: true },
     { name: "functions", path: "/functions" },
     { name: "function", path: "/function?name=ship" },
+    { name: "function-created", path: `/function${role}` }, // it is named like its role
+    { name: "function-delete", path: `/functions/${account}/${"W".repeat(64)}/delete` },
+    { name: "pattern-edit", path: "/function/edit?name=*" },
     { name: "function-add", path: `/functions/create?name=${text}` },
     { name: "function-edit", path: "/function/edit?name=ship" },
     { name: "function-remove", path: "/function/delete?name=ship" },

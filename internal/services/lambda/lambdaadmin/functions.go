@@ -14,6 +14,7 @@ import (
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/raftfsm/function"
+	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/trouble/flow"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
@@ -71,12 +72,9 @@ func (s *service) functions(r *http.Request, account string) (list FunctionList)
 	urls := s.visibleURLs(r, &d.Settings)
 	list.Functions = []Function{}
 	for _, f := range allFunctions(d) {
-		switch {
-		case f.Shared() && !d.Enforced(): // every account can use it
-		case account != "" && f.Account != account, !s.port.Lists(r, functionSubject(f.Key())):
-			continue
+		if s.lists(r, d, &f, account) {
+			list.Functions = append(list.Functions, summarize(d, &f, urls))
 		}
-		list.Functions = append(list.Functions, summarize(d, &f, urls))
 	}
 	for _, entry := range slices.Sorted(maps.Keys(binding.Parse(d.Settings.Delivery.Functions))) {
 		owner, name := binding.SplitEntry(entry)
@@ -87,13 +85,44 @@ func (s *service) functions(r *http.Request, account string) (list FunctionList)
 	return list
 }
 
+func (s *service) lists(r *http.Request, d *invocation.Directory, f *invocation.Function, account string) bool {
+	usableByAll := f.Shared() && !d.Enforced()
+	return usableByAll || (account == "" || f.Account == account) && s.port.Lists(r, functionSubject(f.Key()))
+}
+
+// oneFunction lists only the function that an account invokes by a name, if it exists, and the mappings that invoke it.
+func (s *service) oneFunction(r *http.Request, account, name string) FunctionList {
+	d, list := s.directory(), FunctionList{Functions: []Function{}}
+	f := d.Named(cmp.Or(account, d.Settings.Account), name)
+	if (f.Created || f.HasURL()) && s.lists(r, d, &f, account) {
+		list.Functions = append(list.Functions, summarize(d, &f, s.visibleURLs(r, &d.Settings)))
+	}
+	wanted := refOf(d, &f)
+	list.MappingList = s.describe(r, func(m lambda.Mapping) bool {
+		if !strings.HasPrefix(m.Function, f.Key().Name) {
+			return false
+		}
+		invoked := refOf(d, new(d.Named(m.Account, m.Function)))
+		return invoked.Account == wanted.Account && (invoked.Name == name || m.Function == name) && s.port.Lists(r, queueSubject(m))
+	})
+	return list
+}
+
+func refOf(d *invocation.Directory, f *invocation.Function) FunctionRef {
+	ref := FunctionRef{Name: f.Name}
+	if _, entry := binding.SplitEntry(f.Entry.Entry); f.HasURL() && entry != f.Name {
+		ref.Name = f.Key().Name
+	}
+	if owner := d.Owner(f); owner != d.Settings.Account {
+		ref.Account = owner
+	}
+	return ref
+}
+
 func summarize(d *invocation.Directory, f *invocation.Function, urls binding.Table) Function {
 	summary := Function{
 		Name: f.Name, URL: urls[f.Entry.Entry], TimeoutMS: f.InvokeTimeout.Milliseconds(), Concurrency: f.Concurrency,
-		Entry: f.Entry.Entry, Created: f.Created,
-	}
-	if !f.Shared() && f.Account != d.Settings.Account {
-		summary.Account = f.Account
+		Entry: f.Entry.Entry, Created: f.Created, Account: refOf(d, f).Account,
 	}
 	if f.Entry.Pattern {
 		summary.URL = binding.Expand(summary.URL, f.Account, f.Key().Name)
@@ -130,8 +159,9 @@ func (s *service) getFunction(w http.ResponseWriter, r *http.Request) {
 	if created := f.Definition; created != nil {
 		details.RoleARN, details.Policy, details.DeadLetterARN = created.RoleARN, created.Policy, created.DeadLetterARN
 		details.ConfiguredTimeoutMS, details.ReservedConcurrency = created.Timeout.Milliseconds(), created.ReservedConcurrency
-		if created.EventInvoke != nil {
-			details.OnFailureARN = created.EventInvoke.OnFailure
+		if c := created.EventInvoke; c != nil {
+			details.OnFailureARN, details.MaximumRetryAttempts = c.OnFailure, c.MaxRetries
+			details.MaximumEventAgeMS = int64(*cmp.Or(c.MaxAgeSeconds, new(0))) * 1000
 		}
 		details.NoEffect = hostingOptions(created)
 	}

@@ -50,13 +50,15 @@ type FunctionDetails struct {
 	ARN string `json:"arn"`
 
 	// The definition of a created function. Function has the limits that apply.
-	RoleARN             string   `json:"role_arn,omitempty"`
-	Policy              string   `json:"policy,omitempty"`
-	ConfiguredTimeoutMS int64    `json:"configured_timeout_ms,omitempty"`
-	ReservedConcurrency *int     `json:"reserved_concurrency,omitempty"`
-	OnFailureARN        string   `json:"on_failure_arn,omitempty"`
-	DeadLetterARN       string   `json:"dead_letter_arn,omitempty"`
-	NoEffect            []string `json:"no_effect,omitempty"` // options that are only stored and returned
+	RoleARN              string   `json:"role_arn,omitempty"`
+	Policy               string   `json:"policy,omitempty"`
+	ConfiguredTimeoutMS  int64    `json:"configured_timeout_ms,omitempty"`
+	ReservedConcurrency  *int     `json:"reserved_concurrency,omitempty"`
+	OnFailureARN         string   `json:"on_failure_arn,omitempty"`
+	DeadLetterARN        string   `json:"dead_letter_arn,omitempty"`
+	MaximumRetryAttempts *int     `json:"maximum_retry_attempts,omitempty"`
+	MaximumEventAgeMS    int64    `json:"maximum_event_age_ms,omitempty"`
+	NoEffect             []string `json:"no_effect,omitempty"` // options that are only stored and returned
 }
 
 // FunctionEnvironment is the response of GET /functions/{account}/{name}/environment.
@@ -77,6 +79,7 @@ type Mapping struct {
 	Account  string        `json:"account"`
 	Queue    string        `json:"queue"`
 	Function string        `json:"function"`
+	Invokes  FunctionRef   `json:"invokes"`
 	State    lambda.Status `json:"state"`
 	Reason   lambda.Reason `json:"state_transition_reason"`
 	Paused   bool          `json:"paused"` // paused by a restore from backup
@@ -88,6 +91,12 @@ type Mapping struct {
 	Filters                 int   `json:"filters"`
 
 	Statistics *Statistics `json:"statistics"`
+}
+
+// FunctionRef has the account and name under which a FunctionList lists a function, or would if it existed.
+type FunctionRef struct {
+	Account string `json:"account,omitempty"` // omitted for the cluster's own account
+	Name    string `json:"name"`              // without a qualifier that falls back to the function's URL
 }
 
 // Statistics are a mapping's statistics on the current leader, counted since the leader's process started.

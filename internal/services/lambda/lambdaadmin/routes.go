@@ -14,6 +14,10 @@ const withheldDetail = "(details require the sqs:ReceiveMessage permission)"
 
 func (s *service) listFunctions(w http.ResponseWriter, r *http.Request) {
 	account := r.FormValue("account")
+	if name := r.FormValue("name"); name != "" {
+		s.port.Respond(w, s.oneFunction(r, account, name))
+		return
+	}
 	list := s.functions(r, account)
 	list.MappingList = s.describe(r, func(m lambda.Mapping) bool {
 		return (account == "" || m.Account == account) && s.port.Lists(r, queueSubject(m))
@@ -30,7 +34,7 @@ func (s *service) listQueueMappings(w http.ResponseWriter, r *http.Request) {
 func (s *service) describe(r *http.Request, selects func(lambda.Mapping) bool) MappingList {
 	mappings := slices.DeleteFunc(s.mappings(), func(m lambda.Mapping) bool { return !selects(m) })
 	slices.SortFunc(mappings, byName)
-	list := MappingList{Mappings: make([]Mapping, len(mappings))}
+	d, list := s.directory(), MappingList{Mappings: make([]Mapping, len(mappings))}
 	stats, err := s.statsOf(r.Context(), mappings)
 	if err != nil {
 		list.StatisticsError = "the leader did not respond" // err is not shown, because it may contain the leader's address
@@ -39,7 +43,7 @@ func (s *service) describe(r *http.Request, selects func(lambda.Mapping) bool) M
 		list.Mappings[i] = Mapping{
 			UUID: m.UUID, Account: m.Account, Queue: m.QueueName, Function: m.Function, State: m.Status, Reason: m.Reason, Paused: m.Paused,
 			BatchSize: m.BatchSize, BatchingWindowMS: m.BatchingWindow.Milliseconds(), MaximumConcurrency: m.MaximumConcurrency,
-			ReportBatchItemFailures: m.ReportBatchItemFailures, Filters: len(m.Filters),
+			ReportBatchItemFailures: m.ReportBatchItemFailures, Filters: len(m.Filters), Invokes: refOf(d, new(d.Named(m.Account, m.Function))),
 		}
 		if err == nil {
 			list.Mappings[i].Statistics = s.statistics(r, m, stats[m.UUID])
