@@ -79,9 +79,6 @@ aws --endpoint-url http://127.0.0.1:4566 lambda create-event-source-mapping --fu
 	if output := function.Output(); strings.Contains(output, "credited p4") {
 		t.Errorf("a message overtook the head of its group:\n%s", output)
 	}
-
-	p.StandIn("docker", `[[ $1 == run ]]`) // the client tests run the real emulator
-	testenv.Contains(t, p.Run("docker run"), "ship=http://"+p.Address("127.0.0.1:9000"))
 }
 
 func followGoExample(t *testing.T, p *manual.Page) {

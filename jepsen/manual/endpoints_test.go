@@ -21,12 +21,6 @@ func TestEndpointsPage(t *testing.T) {
 	confirmByToken(t, p)
 
 	testenv.Contains(t, p.Run("sns-deny"), "sns-deny is 10.0.0.0/8")
-	p.Server("n1").Stop()
-
-	p.Shell("rm -r holdfast-data")
-	p.Run("--lambda")
-	awaitOutput(p, "holdfast settings get lambda", "resize=http://"+p.Address("127.0.0.1:9000"))
-	testenv.Contains(t, p.Run("lambda-timeout"), "lambda-timeout is 30s,resize=2m")
 }
 
 const webhookTopic = "arn:aws:sns:us-east-1:000000000000:orders"

@@ -17,6 +17,11 @@ func TestMigratingPage(t *testing.T) {
 	p.Run("get-queue-attributes")
 	const storedURL = "https%3A%2F%2Fsqs.eu-west-1.amazonaws.com%2F123456789012%2Forders"
 	testenv.Contains(t, call(p, "GetQueueAttributes&AttributeName.1=All&QueueUrl="+storedURL), ">77<", "arn:aws:sqs:eu-west-1:123456789012:orders")
+
+	const pattern = "http://{name}.fn-{account}.svc:8080"
+	p.Replace(pattern, pattern) // never contacted, because no function is created
+	p.Run("function bind")
+	testenv.Contains(t, p.Shell("holdfast settings get lambda"), "*="+pattern)
 	p.Server("n1").Stop()
 
 	p.Run("--region elasticmq")
