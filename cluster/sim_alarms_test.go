@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	// simMinute is the shortened minute in runs with alarms. It is about as long as an election.
+	// simMinute is the shortened minute in runs with alarms or buses. It is about as long as an election.
 	simMinute = 2 * time.Second
 
 	simWatchedQueue = "watched"

@@ -33,6 +33,7 @@ type simEventsModel struct {
 	events   map[sns.MessageID]bool
 	owed     map[simEventCopy]int // number of expected messages that have not arrived yet
 	calls    map[string]sqs.Time  // due time of each expected Lambda call, by simPayload.key
+	failed   map[string]bool      // the calls that have reached a failure destination or dead-letter queue
 
 	spentTokens map[scheduler.Token]bool // client tokens of deletions, and of creations whose schedule has deleted itself
 }
@@ -59,7 +60,7 @@ func newSimEventsModel(reach func(string)) *simEventsModel {
 	return &simEventsModel{
 		reach: reach, executed: map[simAcknowledgement]bool{}, timers: map[string]*simTimer{},
 		disabled: map[string]bool{}, events: map[sns.MessageID]bool{}, owed: map[simEventCopy]int{},
-		calls: map[string]sqs.Time{}, spentTokens: map[scheduler.Token]bool{},
+		calls: map[string]sqs.Time{}, failed: map[string]bool{}, spentTokens: map[scheduler.Token]bool{},
 	}
 }
 
@@ -95,6 +96,7 @@ func (m *simEventsModel) follow(committed []*simEntry) {
 			}
 		}
 		m.eachMessage(e, simIsBusTarget, m.deliver)
+		m.eachMessage(e, simIsFailureQueue, m.noteFailure)
 	}
 }
 
@@ -105,6 +107,10 @@ type simPayload struct {
 	Resources []string
 	Time      time.Time
 	Revision  scheduler.Token
+
+	// The fields of an invocation record.
+	RequestPayload *simPayload
+	RequestContext struct{ ApproximateInvokeCount int }
 }
 
 // key identifies an event, or an occurrence of a rule or schedule.
@@ -287,8 +293,8 @@ func (m *simEventsModel) deliver(p simPayload) {
 	m.reach("event delivered to the queue " + p.queue)
 }
 
-// checkCalls checks the Lambda calls made so far. It returns an error if a call that was due by until has not
-// succeeded.
+// checkCalls checks the Lambda calls made so far. It returns an error if a call that was due by until has
+// neither succeeded nor been reported as failed.
 func (m *simEventsModel) checkCalls(succeeded map[string]bool, until sqs.Time) error {
 	for key := range succeeded {
 		if from, ok := m.calls[key]; !ok || from > m.now {
@@ -296,7 +302,7 @@ func (m *simEventsModel) checkCalls(succeeded map[string]bool, until sqs.Time) e
 		}
 	}
 	for key, from := range m.calls {
-		if from <= until && !succeeded[key] {
+		if from <= until && !succeeded[key] && !m.failed[key] {
 			return fmt.Errorf("the function has not handled %s", key)
 		}
 	}

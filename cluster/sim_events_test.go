@@ -98,7 +98,7 @@ func simTargetSpec(name string) target.Spec {
 	case isTopic:
 		spec.ARN = simARN("sns", topic)
 	case name == simTargetFunction:
-		spec.ARN = simARN("lambda", name)
+		spec.ARN, spec.DeadLetterARN = simARN("lambda", name), simARN("sqs", simTargetDeadLetter)
 	case name == simAuditBus:
 		spec.ARN = simARN("events", "event-bus/"+name)
 	}
@@ -146,7 +146,7 @@ func (s *simEventBridge) setUp() error {
 	if !s.enabled {
 		return nil
 	}
-	var commands []raftfsm.Command
+	commands := simFailureDestinations()
 	for _, name := range []string{simOrdersBus, simAuditBus} {
 		commands = append(commands, events.CreateBus{BusKey: events.BusKey{Account: simAccount, Name: name}})
 	}
@@ -194,6 +194,7 @@ func (s *simEventBridge) run(ctx context.Context) {
 	repeat(func(c *simClient) { s.scheduleCall(ctx, c) })
 	if s.hasRoles() {
 		repeat(func(c *simClient) { s.changeRole(ctx, c) })
+		repeat(func(c *simClient) { s.changeFunction(ctx, c) })
 	}
 	for _, r := range simScheduledRules {
 		repeat(func(c *simClient) { s.changeScheduledRule(ctx, c, r.name, r.restarts) })
@@ -290,7 +291,8 @@ func (s *simEventBridge) scheduleCall(ctx context.Context, c *simClient) {
 	ctxtime.Sleep(ctx, 2*time.Second)
 }
 
-// callFunction implements Config.callEndpoint for simTargetFunction. The first call for a payload may fail.
+// callFunction implements Config.callEndpoint for simTargetFunction. The first call for a payload may fail, and
+// the handler always throws for some.
 func (s *simEventBridge) callFunction(ctx context.Context, r delivery.Request) delivery.Result {
 	var p simPayload
 	if err := json.Unmarshal(r.Body, &p); err != nil {
@@ -304,6 +306,9 @@ func (s *simEventBridge) callFunction(ctx context.Context, r delivery.Request) d
 	})
 	if !ctxtime.Sleep(ctx, took) || fails {
 		return delivery.Result{Class: delivery.Retryable, Cause: delivery.TimedOut}
+	}
+	if simThrows(p.key()) {
+		return simHandlerError
 	}
 	s.w.locked(func() { s.calls[p.key()] = true })
 	return simResponses[0]

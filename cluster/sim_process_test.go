@@ -130,6 +130,7 @@ func (m *simMember) newProcess() (*simProcess, Config) {
 		c.Seed.Version, c.Seed.VersionLimit = w.plan.version, w.plan.version
 	}
 	w.clients.alarms.configure(&c)
+	w.clients.events.configure(&c)
 	return p, c
 }
 

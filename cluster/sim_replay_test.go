@@ -20,6 +20,7 @@ import (
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/internal/cluster/raftguard"
 	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/internal/services/cloudwatch"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/scheduler"
@@ -108,6 +109,7 @@ func (r *simReplica) reads() map[string]any {
 			}
 		}
 		reads["mappings"], reads["alarms"] = lambda.Mappings(v), cloudwatch.Alarms(v)
+		reads["functions"] = function.All(v)
 		reads["alarm history"] = cloudwatch.History(v, cloudwatch.ListHistory{Account: simAccount, Limit: math.MaxInt})
 		reads["buses"], reads["rules"] = slices.Collect(events.Buses(v, events.BusKey{})), slices.Collect(events.Rules(v, events.RuleKey{}))
 		reads["groups"], reads["schedules"] = slices.Collect(scheduler.Groups(v, scheduler.GroupKey{})), slices.Collect(scheduler.Schedules(v, scheduler.Key{}))
