@@ -54,7 +54,7 @@ func runSmallNode(t *testing.T, test func(*smallNode)) {
 	for _, s := range all {
 		for i, create := range s.Workers {
 			s.Workers[i] = func(node worker.Node) worker.Worker {
-				node.InvokeFunction = n.invoke
+				node.InvokeFunction, node.CallEndpoint = n.invoke, n.throw
 				return create(node)
 			}
 		}
@@ -80,8 +80,10 @@ func liveHeap() int64 {
 	return int64(stats.HeapAlloc)
 }
 
-func (n *smallNode) stored() (bytes int64) {
-	_ = filepath.WalkDir(n.dir, func(_ string, entry fs.DirEntry, err error) error {
+func (n *smallNode) stored() int64 { return directorySize(n.dir) }
+
+func directorySize(dir string) (bytes int64) {
+	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() {
 			if info, err := entry.Info(); err == nil { // an error means that the file was just removed
 				bytes += info.Size()
@@ -102,10 +104,14 @@ func (n *smallNode) fillDisk() {
 
 var messageID = regexp.MustCompile(`"messageId":"[^"]*"`)
 
-func (n *smallNode) invoke(ctx context.Context, in delivery.Invocation) delivery.InvokeResult {
+func (n *smallNode) awaitConsuming(ctx context.Context) {
 	for time.Sleep(100 * time.Millisecond); !n.consuming.Load() && ctx.Err() == nil; {
 		time.Sleep(time.Second)
 	}
+}
+
+func (n *smallNode) invoke(ctx context.Context, in delivery.Invocation) delivery.InvokeResult {
+	n.awaitConsuming(ctx)
 	for _, id := range messageID.FindAll(in.Event, -1) {
 		n.invoked.Store(string(id), true)
 	}
@@ -209,15 +215,20 @@ func load(c *tenant, f *flow, requests, size int) (accepted int, rejected bool) 
 }
 
 func forEachFlow(t *testing.T, test func(n *smallNode, c, other *tenant, f *flow)) {
-	forEachWorkload(t, func(t *testing.T, w workload) {
-		if w.flow == nil {
-			return
-		}
+	run := func(t *testing.T, f *flow) {
 		runSmallNode(t, func(n *smallNode) {
 			c, other := newTenant(n.T, n.Broker, largeAccount), newTenant(n.T, n.Broker, smallAccount)
-			w.flow.setUp(c)
-			test(n, c, other, w.flow)
+			f.setUp(c)
+			test(n, c, other, f)
 		})
+	}
+	forEachWorkload(t, func(t *testing.T, w workload) {
+		if w.flow != nil {
+			run(t, w.flow)
+		}
+		for name, f := range w.otherFlows {
+			t.Run(name, func(t *testing.T) { run(t, f) })
+		}
 	})
 }
 

@@ -50,7 +50,8 @@ func functionWorkload() workload {
 	}
 	mapped := mappingWorkload().flow
 	return workload{
-		exemption: "functions hold no work, and match nothing",
+		exemption:  "functions hold no work, and match nothing",
+		otherFlows: failureFlows(),
 		definitions: definitions{kind: "functions", create: create, remove: func(c *tenant, name string) error {
 			return errorOf(c.rest(http.MethodDelete, functionsPath+"/"+name, nil))
 		}},

@@ -18,6 +18,7 @@ import (
 type workload struct {
 	definitions definitions
 	flow        *flow
+	otherFlows  map[string]*flow // by name
 	// costliest makes the requests that cause the most work and memory within the limits.
 	costliest func(c *tenant)
 	// slowestMatch sends a message that is matched many times in the slowest way; each delivery to "sink" proves that
