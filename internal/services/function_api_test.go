@@ -241,6 +241,7 @@ func TestInvalidFunctionRequestsChangeNothing(t *testing.T) {
 		{"PUT", eventInvokeOfF, onFailure(queuePrefix + "long"), invalid("The function execution role does not have permissions to call SendMessage")},
 		{"PUT", eventInvokeOfF, onFailure("arn:aws:sns:us-east-1:" + account + ":none"), invalid("The destination ARN")},
 		{"POST", pathOfF + "/invocations", `"any payload"`, unsupported("Invoke")},
+		{"POST", pathOfF + "/aliases", `{"Name":"live","FunctionVersion":"1"}`, unsupported("CreateAlias")},
 		{"GET", pathOfF + "/aliases/live", "", unsupported("GetAlias")},
 		{"DELETE", "/2018-10-31/layers/l/versions/1/policy/s", "", unsupported("RemoveLayerVersionPermission")},
 	} {
@@ -330,20 +331,23 @@ func (m *member) beginRequest(path string, length int, start string) net.Conn {
 	return conn
 }
 
-func TestLargeZipIsHashedAndTakesNoMemory(t *testing.T) {
+func TestLargeZipIsHashedAndTakesNoMemoryOrDisk(t *testing.T) {
 	m := startLambda(t).seedExecutionRole()
 	m.beginRequest(functionsPath, awsapi.MaxUpload, `{"Code":{"ZipFile":"`+strings.Repeat("A", 16<<20))
 	if buffered := m.server.BufferedBytes(); buffered > 1<<20 {
 		t.Errorf("an unfinished upload takes %d bytes", buffered)
 	}
 
-	code := bytes.Repeat([]byte("\x00zip\xff"), 8<<20)
+	code, stored := bytes.Repeat([]byte("\x00zip\xff"), 8<<20), directorySize(m.dir)
 	m.rest("POST", functionsPath, strings.Replace(functionRequest("f"), "YWJj", base64.StdEncoding.EncodeToString(code), 1), `^201 .*`+codeHash(code))
 	m.node.View(func(v raftfsm.View) {
 		if f := function.All(v)[0]; f.Memory() > 4096 {
 			t.Errorf("the function takes %d bytes", f.Memory())
 		}
 	})
+	if grown := directorySize(m.dir) - stored; stored == 0 || grown > 1<<20 {
+		t.Errorf("the data directory has grown from %d bytes by %d", stored, grown)
+	}
 	m.rest("PUT", pathOfF+"/code", `{}`, invalid("Please provide a source")) // on the same connection
 
 	for path, length := range map[string]int{functionsPath: awsapi.MaxUpload + 1, pathOfF + "/policy": 7<<20 + 1} {

@@ -25,7 +25,7 @@ func TestUnsupportedServicesAreNamedInTheirOwnProtocol(t *testing.T) {
 			service, method, path, body, want string
 			header                            []string
 		}{
-			{"kms", "POST", "/", "{}", inJSON, []string{"X-Amz-Target", "TrentService.ListKeys"}},
+			{"kms", "POST", "/", "{}", inJSON, []string{"X-Amz-Target", "TrentService.CreateKey"}},
 			{"apigateway", "GET", "/restapis", "", inJSON, nil},
 			{"kafka", "GET", "/tags/x", "", inJSON, nil},
 			{"elasticfilesystem", "GET", "/2015-02-01/file-systems", "", inJSON, nil},
@@ -43,7 +43,7 @@ func TestUnsupportedServicesAreNamedInTheirOwnProtocol(t *testing.T) {
 		m.send(sigv4.Credentials{}, "", "POST", "/", "{}", `^400 InvalidAction;Sender .*#UnknownOperationException.*`+named+"Cognito", "X-Amz-Target", "Cognito.InitiateAuth")
 		m.send(sigv4.Credentials{}, "", "GET", "/bucket/key?X-Amz-Credential=k/20260101/us-east-1/s3/aws4_request", "", inS3+named+"s3")
 		m.send(rootKey, "sts", "POST", "/", "Action=GetSessionToken&Version=2011-06-15", `(?s)^400 .*`+details+`Holdfast does not support the STS action GetSessionToken\.`, form...)
-		m.send(rootKey, "iam", "POST", "/", "Action=CreateRole&Version=2010-05-08", `(?s)^400 .*`+details+`Holdfast does not support the IAM action CreateRole\.`, form...)
+		m.send(rootKey, "iam", "POST", "/", "Action=CreateInstanceProfile&Version=2010-05-08", `(?s)^400 .*`+details+`Holdfast does not support the IAM action CreateInstanceProfile\.`, form...)
 		m.apply(raftfsm.SetSetting{Name: "access", Value: "open"})
 	}
 }
