@@ -262,10 +262,10 @@ test-consumers: build
 	@$(call fetch,$(clients) install_consumers > /dev/null)
 	$(timed) $(clients) controls parking mappings buses functions web-identity cloudwatch-boto3 cloudwatch-go
 
-## test-opentofu: manage an event source mapping, alarms, buses and schedules with OpenTofu (needs Linux and micromamba)
+## test-opentofu: manage roles, functions, mappings, alarms, buses and schedules with OpenTofu (needs Linux and micromamba)
 test-opentofu: build
 	@$(call fetch,$(clients) install_opentofu > /dev/null)
-	$(timed) $(clients) mappings-opentofu
+	$(timed) $(clients) mappings-opentofu serverless-opentofu
 
 go_install = @$(call fetch,GOBIN='$(TOOLS)' $(GO) install $(1))
 $(LINTER):

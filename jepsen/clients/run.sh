@@ -11,7 +11,7 @@
 #                         cloudwatch-boto3 cloudwatch-go cloudwatch-javascript cloudwatch-java, each also with -query
 #                         cloudwatch-rules buses-javascript buses-java
 #   run.sh controls       the tests in consumers/, which need Linux: controls parking mappings buses functions
-#                         web-identity mappings-opentofu
+#                         web-identity mappings-opentofu serverless-opentofu
 #   run.sh terraform      builds Terraform and its provider first (ten minutes of processor time)
 #   HOLDFAST_TERRAFORM=FOLDER run.sh terraform    with the terraform and terraform-provider-aws of the folder
 #   run.sh opentofu       users, keys and policies; OpenTofu and its provider come from conda-forge
@@ -319,6 +319,14 @@ mappings-opentofu() (
 	install_opentofu
 	serve_consumers "${short_minute[@]}"
 	unittest test_opentofu
+)
+
+serverless-opentofu() (
+	local secret=secret-of-this-test-only
+	install_opentofu
+	export AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=$secret # for the readiness check
+	serve_consumers "${short_minute[@]}" --root-access-key root --root-secret-key-file <(echo "$secret")
+	AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=$secret unittest test_serverless
 )
 
 functions() (
