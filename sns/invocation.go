@@ -23,6 +23,7 @@ const (
 	failureDestinationUnfit
 	failureTooLarge
 	failureLoop
+	failureOfFailure
 )
 
 var invocationOutcomes = map[Outcome]string{
@@ -33,6 +34,7 @@ var invocationOutcomes = map[Outcome]string{
 	failureDestinationUnfit:  "the function's failure destination is FIFO or damaged",
 	failureTooLarge:          "the message exceeds the MaximumMessageSize of the function's failure destination",
 	failureLoop:              "the function's failure destination is the topic that the event came from",
+	failureOfFailure:         "the function's failure destination is a topic, but the event is itself a failure message, which only a queue may get",
 }
 
 // delayInvocation applies a report whose verdict is HandlerError or Postponed. As in Lambda, the first retry comes after one
@@ -62,7 +64,7 @@ func (o *Outbox) noteHandlerError(now Time, j Job, r *Report) Job {
 // passes the same report to ReportAttempts afterward, which reschedules the delivery if it is still pending.
 type EndInvocation struct {
 	Report   Report    // its verdict is HandlerError, or Postponed if the function was not called
-	Event    MessageID // lets a trace of the event follow the messages
+	Event    MessageID // lets a trace of the event follow the messages, and shows whether it is itself a failure message
 	Sender   FailureSender
 	Messages []FailureMessage
 }
@@ -110,7 +112,7 @@ func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, le
 	var routes []failureRoute
 	var rejection Outcome
 	for _, m := range c.Messages {
-		switch route, why := s.routeFailure(at, o.topic, c.Sender, m, left); {
+		switch route, why := s.routeFailure(at, o.topic, c, m, left); {
 		case why != 0:
 			rejection = cmp.Or(rejection, why)
 		case route.topic != nil && s.cannotTakeAccepted(at, route.topic):
@@ -121,7 +123,7 @@ func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, le
 	}
 	sent := false
 	for i := range routes {
-		routes[i].message.ID = deriveMessageID(at, o.id, j.Number*uint64(len(routes))+uint64(i))
+		routes[i].message.ID = markAsFailure(deriveMessageID(at, o.id, j.Number*uint64(len(routes))+uint64(i)))
 		if s.sendFailure(at, &routes[i], left) {
 			sent = true
 		} else {
@@ -146,6 +148,16 @@ func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, le
 	s.drainTarget(at, o.topic, o.id)
 }
 
+// failureUUIDVersion marks the IDs of failure messages. Other message IDs are UUIDs of version 4 or 8.
+const failureUUIDVersion = 5
+
+func markAsFailure(id MessageID) MessageID {
+	id[6] = failureUUIDVersion<<4 | id[6]&0x0f
+	return id
+}
+
+func isFailure(id MessageID) bool { return id[6]>>4 == failureUUIDVersion }
+
 // failureRoute is a failure message with a destination that admits it.
 type failureRoute struct {
 	message Message
@@ -155,12 +167,12 @@ type failureRoute struct {
 
 // routeFailure returns the route of a failure message, or the reason why its destination rejects it. from is the topic
 // that delivered the event.
-func (s *State) routeFailure(at *Moment, from *topic, sender FailureSender, m FailureMessage, left *int) (r failureRoute, why Outcome) {
+func (s *State) routeFailure(at *Moment, from *topic, c *EndInvocation, m FailureMessage, left *int) (r failureRoute, why Outcome) {
 	to := target.ParseDestination(m.Destination)
 	if to.Kind != target.Queue && to.Kind != target.Topic || to.Region != at.Failures.Region() {
 		return r, failureDestinationGone
 	}
-	allowed, steps := at.Failures.Allows(sender, to)
+	allowed, steps := at.Failures.Allows(c.Sender, to)
 	spend(left, 1+steps+len(m.Content)/bytesPerStep)
 	message, err := ParseMessage(m.Content)
 	r = failureRoute{message: message, queue: QueueARN{to.Region, to.Account, to.Name}}
@@ -168,7 +180,7 @@ func (s *State) routeFailure(at *Moment, from *topic, sender FailureSender, m Fa
 	var exists bool
 	if to.Kind == target.Queue {
 		maxSize, exists = at.Failures.MaxSize(r.queue)
-		r.message.TopicARN = sender.FunctionARN // selects the SenderId
+		r.message.TopicARN = c.Sender.FunctionARN // selects the SenderId
 	} else if r.topic = s.topics[TopicKey{to.Account, to.Name}]; r.topic != nil {
 		maxSize, exists = int(r.topic.settings.maxSize), true
 		r.message.TopicARN = arns.Scope{Partition: at.Partition, Region: to.Region}.Topic(r.topic.key)
@@ -180,8 +192,10 @@ func (s *State) routeFailure(at *Moment, from *topic, sender FailureSender, m Fa
 		return r, failureDestinationGone
 	case IsFIFO(to.Name), r.topic != nil && r.topic.damaged:
 		return r, failureDestinationUnfit
-	case r.topic == from: // longer cycles end at the size limit, because each message encloses the previous one
+	case r.topic == from:
 		return r, failureLoop
+	case r.topic != nil && isFailure(c.Event): // in a cycle of topics, every round would multiply the deliveries
+		return r, failureOfFailure
 	case err != nil || Size(message.Text, message.Attributes) > maxSize:
 		return r, failureTooLarge
 	}

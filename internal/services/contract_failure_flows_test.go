@@ -3,7 +3,6 @@ package services_test
 import (
 	"context"
 	"net/http"
-	"strings"
 	"time"
 
 	"holdfast.internal/delivery"
@@ -16,15 +15,15 @@ func (n *smallNode) throw(ctx context.Context, r delivery.Request) delivery.Resu
 	return handlerError
 }
 
-// failureFlows returns flows through the function "f", whose handler throws. Each accepted event must end once: in
+// failureFlows returns flows through functions whose handlers throw. Each delivery must end once: in
 // "sink", or counted as dropped.
 func failureFlows() map[string]*flow {
 	return map[string]*flow{"failure queue": failureQueueFlow(), "failure cycle": failureCycleFlow()}
 }
 
-func (c *tenant) configureFailures(retries int, destination string) {
+func (c *tenant) configureFailures(function string, retries int, destination string) {
 	c.t.Helper()
-	c.must(errorOf(c.rest(http.MethodPut, eventInvokeOfF, object{
+	c.must(errorOf(c.rest(http.MethodPut, "/2019-09-25/functions/"+function+"/event-invoke-config", object{
 		"MaximumRetryAttempts": retries, "DestinationConfig": object{"OnFailure": object{"Destination": destination}},
 	})))
 }
@@ -35,7 +34,7 @@ func failureQueueFlow() *flow {
 		pending: "pending invocations", width: 1,
 		setUp: func(c *tenant) {
 			c.must(c.createFunction("f", nil))
-			c.configureFailures(0, c.arn("sqs", "sink"))
+			c.configureFailures("f", 0, c.arn("sqs", "sink"))
 			c.must(errorOf(c.subscribe(c.createTopic("failed"), "sink")))
 			c.must(c.putRule("default", "flow", shopPattern))
 			c.putTargets("default", "flow", c.arn("lambda", "function:f"), "")
@@ -51,47 +50,48 @@ func failureQueueFlow() *flow {
 				c.must(c.createFunction("f", nil))
 			case 1:
 				c.createQueue("gone")
-				c.configureFailures(0, c.arn("sqs", "gone"))
+				c.configureFailures("f", 0, c.arn("sqs", "gone"))
 				c.must(c.sqs("DeleteQueue", object{"QueueUrl": "gone"}))
 			case 2:
-				c.configureFailures(1, c.arn("sqs", "sink"))
+				c.configureFailures("f", 1, c.arn("sqs", "sink"))
 			default:
 				changeRule(c)
 			}
 			time.Sleep(time.Second)
-			c.configureFailures(0, c.arn("sns", "failed"))
+			c.configureFailures("f", 0, c.arn("sns", "failed"))
 			return 0
 		},
 	}
 }
 
-// failureCycleFlow subscribes the function to both of its failure topics. A failure never returns to the topic that it
-// came from, so each event alternates between the two until it is too large.
+// failureCycleFlow subscribes two functions to the two topics that are their failure destinations. Each function passes
+// an event on to the other topic, where it fails twice more. It must go no further, or each round would double it.
 func failureCycleFlow() *flow {
-	subscribe := func(c *tenant, topic string) {
-		response, err := c.sns("Subscribe", "TopicArn", c.arn("sns", topic), "Protocol", "lambda", "Endpoint", c.arn("lambda", "function:f"),
+	subscribe := func(c *tenant, topic, function string) {
+		response, err := c.sns("Subscribe", "TopicArn", c.arn("sns", topic), "Protocol", "lambda", "Endpoint", c.arn("lambda", "function:"+function),
 			"Attributes.entry.1.key", "RedrivePolicy", "Attributes.entry.1.value", jsonText(object{"deadLetterTargetArn": c.arn("sqs", "sink")}))
 		c.must(err)
-		c.names[topic] = between(response, "<SubscriptionArn>", "<")
+		c.names[topic+"/"+function] = between(response, "<SubscriptionArn>", "<")
 	}
 	return &flow{
-		pending: "pending deliveries", width: 1,
+		pending: "pending deliveries", width: 2,
 		setUp: func(c *tenant) {
-			c.must(c.createFunction("f", object{"DeadLetterConfig": object{"TargetArn": c.createTopic("dead")}}))
-			c.configureFailures(0, c.createTopic("failed"))
-			subscribe(c, "dead")
-			subscribe(c, "failed")
+			for _, function := range []string{"f", "g"} {
+				c.must(c.createFunction(function, object{"DeadLetterConfig": object{"TargetArn": c.createTopic("dead")}}))
+				c.configureFailures(function, 0, c.createTopic("failed"))
+				subscribe(c, "dead", function)
+				subscribe(c, "failed", function)
+			}
 		},
 		submit: func(c *tenant, size int) (int, error) {
-			quotes := strings.Repeat(`"`, size/8) // their escapes double in each round, which keeps the rounds few
-			return 1, errorOf(c.sns("Publish", "TopicArn", c.arn("sns", "failed"), "Message", quotes+c.text(size-len(quotes))))
+			return 4, errorOf(c.sns("Publish", "TopicArn", c.arn("sns", "failed"), "Message", c.text(size)))
 		},
 		change: func(c *tenant) int {
 			c.must(errorOf(c.rest(http.MethodPut, concurrencyOfF, object{"ReservedConcurrentExecutions": 0})))
-			time.Sleep(time.Second) // so that nothing is published while a topic has no subscription
+			time.Sleep(time.Second) // so that nothing is published while the subscription is missing
 			if c.random.IntN(3) == 0 {
-				c.must(errorOf(c.sns("Unsubscribe", "SubscriptionArn", c.names["dead"])))
-				subscribe(c, "dead")
+				c.must(errorOf(c.sns("Unsubscribe", "SubscriptionArn", c.names["dead/f"])))
+				subscribe(c, "dead", "f")
 			}
 			c.must(errorOf(c.rest(http.MethodDelete, concurrencyOfF, nil)))
 			time.Sleep(time.Second)
