@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"math"
 
-	"holdfast.internal/internal/pure/arns"
 )
 
 // CheckFunction runs the validation that needs no cluster on a JSON object with the members of CreateFunction,
@@ -33,5 +32,5 @@ func CheckPermission(body []byte) error {
 	if err := p.check(); err != nil {
 		return err
 	}
-	return p.checkPrincipal(p.statement(arns.Default, "*"))
+	return p.checkPrincipal(p.statement("*"))
 }
