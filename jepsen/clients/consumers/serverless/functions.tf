@@ -8,14 +8,17 @@ resource "aws_cloudwatch_log_group" "this" {
   retention_in_days = var.changed ? null : 14
 }
 
+# Only one function is uploaded, because the provider uploads one at a time and waits five seconds for each.
 resource "aws_lambda_function" "this" {
   for_each                       = local.functions
   function_name                  = each.key
   role                           = aws_iam_role.functions.arn
   runtime                        = "python3.13"
   handler                        = "app.handler"
-  filename                       = "${path.module}/app.zip"
-  source_code_hash               = filebase64sha256("${path.module}/app.zip")
+  filename                       = each.key == "notify" ? "${path.module}/app.zip" : null
+  s3_bucket                      = each.key == "notify" ? null : "artifacts"
+  s3_key                         = each.key == "notify" ? null : "app.zip"
+  source_code_hash               = each.key == "notify" ? filebase64sha256("${path.module}/app.zip") : null
   publish                        = each.key == "notify"
   timeout                        = var.changed ? 25 : 20
   memory_size                    = var.changed ? 256 : null
