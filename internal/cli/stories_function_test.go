@@ -41,7 +41,7 @@ func TestFunctionStories(t *testing.T) {
 			failing.handle(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("X-Amz-Function-Error", "Unhandled") })
 			s.subscribe("lambda", functionARN+"failing")
 			s.publish("m")
-			s.equal("dead letters", s.deadLetters(), 0)
+			s.await("a retry to be scheduled", func() bool { jobs := s.jobs(); return len(jobs) == 1 && jobs[0].Attempts == 1 })
 			s.equal("invocations", len(failing.posts), 1)
 		},
 		"story 38 raw delivery": func(s *story) {

@@ -193,7 +193,7 @@ groups:
           runbook: docs/metrics.md#holdfastqueuetrouble
 
       - alert: HoldfastTopicCannotDeliver
-        expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"topic-kept-out|subscribed-queue-gone|damaged"}[1m]))
+        expr: max by (job, account, topic, kind) (max_over_time(holdfast_sns_findings{role="", kind=~"topic-kept-out|invocation-denied|subscribed-queue-gone|damaged"}[1m]))
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -227,7 +227,7 @@ groups:
         expr: >-
           max by (job, account, resource, kind) (
           max_over_time(holdfast_events_findings{kind=~"target-denied|target-gone|deliveries-lost"}[1m])
-          or max_over_time(holdfast_scheduler_findings{kind=~"target-gone|deliveries-lost"}[1m]))
+          or max_over_time(holdfast_scheduler_findings{kind=~"target-denied|target-gone|deliveries-lost"}[1m]))
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -237,9 +237,10 @@ groups:
         expr: >-
           max by (job, account, resource, kind) (
           max_over_time(holdfast_events_findings{kind!~"target-denied|target-gone|deliveries-lost"}[1m])
-          or max_over_time(holdfast_scheduler_findings{kind!~"target-gone|deliveries-lost"}[1m]))
+          or max_over_time(holdfast_scheduler_findings{kind!~"target-denied|target-gone|deliveries-lost"}[1m])
+          or max_over_time(holdfast_lambda_findings[1m]))
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "A rule or schedule has a problem: {{ $labels.kind }} on {{ $labels.account }}/{{ $labels.resource }}"
+          summary: "A rule, schedule or function has a problem: {{ $labels.kind }} on {{ $labels.account }}/{{ $labels.resource }}"
           runbook: docs/metrics.md#holdfasttargettrouble

@@ -307,9 +307,10 @@ tests:
       - *ready
       - {series: 'holdfast_events_findings{job="holdfast",instance="n1",account="1",resource="default/a",kind="target-denied"}', values: 1+0x20}
       - {series: 'holdfast_scheduler_findings{job="holdfast",instance="n1",account="1",resource="default/b",kind="target-gone"}', values: 1+0x20}
+      - {series: 'holdfast_scheduler_findings{job="holdfast",instance="n1",account="1",resource="default/c",kind="target-denied"}', values: 1+0x20}
     promql_expr_test:
       - {expr: *fired, eval_time: 1m}
-      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTargetCannotDeliver",severity="critical"}', value: 2}]}
+      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTargetCannotDeliver",severity="critical"}', value: 3}]}
 
   - name: HoldfastTargetTrouble
     interval: 1m
@@ -318,9 +319,10 @@ tests:
       - *ready
       - {series: 'holdfast_events_findings{job="holdfast",instance="n1",account="1",resource="default/a",kind="target-paused"}', values: 1+0x20}
       - {series: 'holdfast_scheduler_findings{job="holdfast",instance="n1",account="1",resource="default/b",kind="schedule-overdue"}', values: 1+0x20}
+      - {series: 'holdfast_lambda_findings{job="holdfast",instance="n1",account="1",resource="f",kind="function-held"}', values: 1+0x20}
     promql_expr_test:
       - {expr: *fired, eval_time: 1m}
-      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTargetTrouble",severity="warning"}', value: 2}]}
+      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTargetTrouble",severity="warning"}', value: 3}]}
 
   - name: an election is silent, even if a scrape finds no node ready
     interval: 1m

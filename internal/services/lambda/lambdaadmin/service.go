@@ -58,7 +58,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 		},
 		Resources: []adminapi.ResourceType{{
 			Type: flow.FunctionSubject, Lookup: s.lookupFunction,
-			Metric: "holdfast_lambda_findings", MetricHelp: "Active problems found on a function.",
+			Metric: "holdfast_lambda_findings", MetricLabel: "resource", MetricHelp: "Active problems found on a function.",
 		}},
 		Denied:  s.wouldBeDenied,
 		FindARN: s.findMapping,
