@@ -10,7 +10,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/lib/ctxtime"
-	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -24,7 +24,7 @@ const (
 	simEnforcedEntries = 60
 )
 
-func (s *simEventBridge) hasRoles() bool { return s.w.plan.version >= target.RoleVersion }
+func (s *simEventBridge) hasRoles() bool { return s.w.plan.version >= binding.Version }
 
 // bind binds the targets in commands to simTargetRole, except for functions.
 func (s *simEventBridge) bind(commands []raftfsm.Command) {
@@ -69,7 +69,7 @@ func (p *simReplay) replayEnforced(log []*raft.Log) {
 			}
 		}
 	}
-	if len(puts) == 0 || len(updates) == 0 || p.w.plan.version < target.RoleVersion {
+	if len(puts) == 0 || len(updates) == 0 || p.w.plan.version < binding.Version {
 		return
 	}
 	var now sqs.Time

@@ -63,6 +63,7 @@ func endInvocationFields(f *fields.Walk, c sns.EndInvocation) sns.EndInvocation 
 	c.Report.Status = fields.UpTo(f, c.Report.Status, 1<<16-1)
 	c.Report.Detail = f.Text(c.Report.Detail)
 	f.Fixed(c.Event[:])
+	c.OfFailure = f.Bool(c.OfFailure)
 	c.Sender = sns.FailureSender{FunctionARN: f.Text(c.Sender.FunctionARN), RoleARN: f.Text(c.Sender.RoleARN)}
 	c.Messages = fields.List(f, c.Messages, maxMessages, func(f *fields.Walk, m sns.FailureMessage) sns.FailureMessage {
 		m.Destination = f.Text(m.Destination)

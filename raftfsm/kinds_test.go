@@ -177,7 +177,7 @@ func filledCommands() []Command {
 		sns.PutTarget{Topic: filled[sns.TopicKey](), Config: filledTarget(), Transient: true},
 		sns.EndInvocation{
 			Report: filled[sns.Report](), Event: filled[sns.MessageID](), Sender: filled[sns.FailureSender](),
-			Messages: []sns.FailureMessage{{Destination: "queue"}},
+			Messages: []sns.FailureMessage{{Destination: "queue"}}, OfFailure: true,
 		},
 		filled[sns.RemoveTarget](), filled[sns.DeleteInternalTopic](),
 		sns.RedriveStep{Subscription: filled[sns.SubscriptionKey](), Records: []sns.RedriveRecord{{Body: 7}}},

@@ -4,6 +4,7 @@ import (
 	"iter"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
 	"holdfast.internal/sns"
@@ -57,7 +58,7 @@ var SNS = &fsm.Service{
 		fsm.KindOf(85, "DeleteInternalTopic", deleteInternalTopicFields).Since(5),
 		fsm.KindOf(86, "RedriveStep", redriveStepFields).Since(5),
 		fsm.KindOf(69, "StartTargetRedrive", startTargetRedriveFields).Since(6),
-		fsm.KindOf(87, "EndInvocation", endInvocationFields).Since(6),
+		fsm.KindOf(87, "EndInvocation", endInvocationFields).Since(binding.Version),
 	},
 	Results: []fsm.Kind{
 		fsm.KindOf(20, "PublishBatchResult", publishBatchResultFields),

@@ -28,7 +28,6 @@ type Call struct {
 	DisplayName  string // the topic's DisplayName
 	Feedback     Feedback
 	SourceARN    string // ARN of the rule or schedule, if the subscription is a target
-	RoleARN      string // ARN of the role to invoke the function as, if the subscription is a bound target
 
 	token            Token // used only for confirmations
 	signatureVersion byte  // used only for confirmations
@@ -44,7 +43,7 @@ func (o *Outbox) Call(number uint64) Call {
 		token: sub.newestToken().token, signatureVersion: o.confirmation.signatureVersion,
 	}
 	if t := sub.target(); t != nil {
-		c.SourceARN, c.RoleARN = t.SourceARN, sub.invokingRole()
+		c.SourceARN = t.SourceARN
 	}
 	return c
 }

@@ -36,7 +36,7 @@ type fanOut struct {
 	copies int    // copies made so far, for PublishResult.Copies
 	extra  int    // steps that Outlet reported beyond one per subscription, not yet charged
 
-	fromTarget bool // published by a rule or schedule, so a full outbox must not drop it
+	fromTarget bool // published by a rule or schedule, or as a failure message, so a full outbox must not drop it
 	urgent     bool // does not wait for quotas; see PublishBatch.Urgent and target.Urgent
 
 	// These fields are set for a replayed message; see Copy.

@@ -11,39 +11,53 @@ import (
 // An invocation is a pending delivery to a function. After a handler error it is only rescheduled here. The leader
 // decides when to give up, because the failure messages contain the event, and apply cannot read stored records.
 
-// handlerErrorsVersion is the state version that introduced HandlerError, Postponed and EndInvocation.
-const handlerErrorsVersion = 6
-
 // Reasons why an invocation ends, and why a function's failure destination rejects it. The numeric values are persisted.
 const (
-	HandlerFailed Outcome = iota + 24
+	HandlerFailed Outcome = iota + 48
 	invocationExpired
+	invocationDenied
+	invocationHeld
 	failureDestinationGone
 	failureDestinationDenied
 	failureDestinationUnfit
 	failureTooLarge
 	failureLoop
+	failureTopicCongested
 )
 
 var invocationOutcomes = map[Outcome]string{
 	HandlerFailed:            "the function's handler failed",
 	invocationExpired:        "the function's maximum event age was exceeded",
+	invocationDenied:         "invoking the function was denied until the event expired",
+	invocationHeld:           "the function's reserved concurrency was zero until the event expired",
 	failureDestinationGone:   "the function's failure destination does not exist",
 	failureDestinationDenied: "the function's role may not send to its failure destination",
 	failureDestinationUnfit:  "the function's failure destination is FIFO or damaged",
 	failureTooLarge:          "the message exceeds the MaximumMessageSize of the function's failure destination",
-	failureLoop:              "the function's failure destination is the topic that the event came from",
+	failureLoop:              "the event is itself a failure message, which is never sent to a failure topic again",
+	failureTopicCongested:    "the function's failure topic has too many unfinished fan-outs",
 }
 
-// delayInvocation applies a report whose verdict is HandlerError or Postponed. As in Lambda, the first retry comes after one
-// minute, and the second after two.
+// delayInvocation applies a report of a handler error. As in Lambda, the first retry comes after one minute, and the
+// second after two.
 func (s *State) delayInvocation(at *Moment, o *Outbox, j Job, r *Report) {
-	minutes := uint8(1)
-	if r.Verdict == HandlerError {
-		j = o.noteHandlerError(s.now, j, r)
-		minutes = min(j.HandlerErrors, 2)
+	j = o.noteHandlerError(s.now, j, r)
+	o.setDue(j, s.now.WindowEnd(time.Duration(min(j.HandlerErrors, 2))*at.Minute))
+}
+
+// endsInvocation returns why a verdict ends a pending delivery to a function.
+func (v Verdict) endsInvocation(j Job) Outcome {
+	switch {
+	case v == Denied:
+		return invocationDenied
+	case v == Held:
+		return invocationHeld
+	case j.HandlerErrors > 0:
+		return HandlerFailed
+	case v == Spent:
+		return invocationExpired
 	}
-	o.setDue(j, s.now.WindowEnd(time.Duration(minutes)*at.Minute))
+	return WaitedTooLong
 }
 
 // noteHandlerError counts a handler error, and returns the updated job. The function was reached, which ends a streak of
@@ -58,13 +72,14 @@ func (o *Outbox) noteHandlerError(now Time, j Job, r *Report) Job {
 // EndInvocation gives up on a pending delivery to a function, and sends it to the function's failure destinations. If
 // none accepts it, the delivery fails permanently like any other.
 //
-// The command does nothing if the report is stale, or if a destination topic has no capacity. So the caller always
-// passes the same report to ReportAttempts afterward, which reschedules the delivery if it is still pending.
+// The command does nothing if the report is stale, so it can be repeated.
 type EndInvocation struct {
-	Report   Report    // its verdict is HandlerError, or Postponed if the function was not called
-	Event    MessageID // lets a trace of the event follow the messages
-	Sender   FailureSender
-	Messages []FailureMessage
+	Report Report    // its verdict is HandlerError, or else says why the function was not called
+	Event  MessageID // lets a trace of the event follow the messages
+	// OfFailure is the event's Message.Failure. No topic gets the messages then, so failure topics cannot form a cycle.
+	OfFailure bool
+	Sender    FailureSender
+	Messages  []FailureMessage
 }
 
 // FailureSender is a function and its execution role.
@@ -110,12 +125,9 @@ func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, le
 	var routes []failureRoute
 	var rejection Outcome
 	for _, m := range c.Messages {
-		switch route, why := s.routeFailure(at, o.topic, c.Sender, m, left); {
-		case why != 0:
+		if route, why := s.routeFailure(at, c, m, left); why != 0 {
 			rejection = cmp.Or(rejection, why)
-		case route.topic != nil && s.cannotTakeAccepted(at, route.topic):
-			return
-		default:
+		} else {
 			routes = append(routes, route)
 		}
 	}
@@ -132,10 +144,7 @@ func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, le
 	if c.Report.Verdict == HandlerError {
 		j = o.noteHandlerError(s.now, j, &c.Report)
 	}
-	why := HandlerFailed
-	if j.HandlerErrors == 0 {
-		why = invocationExpired
-	}
+	why := c.Report.Verdict.endsInvocation(j)
 	if sent {
 		s.countSentFailure(at, o, why)
 	} else {
@@ -153,14 +162,13 @@ type failureRoute struct {
 	queue   QueueARN
 }
 
-// routeFailure returns the route of a failure message, or the reason why its destination rejects it. from is the topic
-// that delivered the event.
-func (s *State) routeFailure(at *Moment, from *topic, sender FailureSender, m FailureMessage, left *int) (r failureRoute, why Outcome) {
+// routeFailure returns the route of a failure message, or the reason why its destination rejects it.
+func (s *State) routeFailure(at *Moment, c *EndInvocation, m FailureMessage, left *int) (r failureRoute, why Outcome) {
 	to := target.ParseDestination(m.Destination)
 	if to.Kind != target.Queue && to.Kind != target.Topic || to.Region != at.Failures.Region() {
 		return r, failureDestinationGone
 	}
-	allowed, steps := at.Failures.Allows(sender, to)
+	allowed, steps := at.Failures.Allows(c.Sender, to)
 	spend(left, 1+steps+len(m.Content)/bytesPerStep)
 	message, err := ParseMessage(m.Content)
 	r = failureRoute{message: message, queue: QueueARN{to.Region, to.Account, to.Name}}
@@ -168,7 +176,7 @@ func (s *State) routeFailure(at *Moment, from *topic, sender FailureSender, m Fa
 	var exists bool
 	if to.Kind == target.Queue {
 		maxSize, exists = at.Failures.MaxSize(r.queue)
-		r.message.TopicARN = sender.FunctionARN // selects the SenderId
+		r.message.TopicARN = c.Sender.FunctionARN // selects the SenderId
 	} else if r.topic = s.topics[TopicKey{to.Account, to.Name}]; r.topic != nil {
 		maxSize, exists = int(r.topic.settings.maxSize), true
 		r.message.TopicARN = arns.Scope{Partition: at.Partition, Region: to.Region}.Topic(r.topic.key)
@@ -180,21 +188,24 @@ func (s *State) routeFailure(at *Moment, from *topic, sender FailureSender, m Fa
 		return r, failureDestinationGone
 	case IsFIFO(to.Name), r.topic != nil && r.topic.damaged:
 		return r, failureDestinationUnfit
-	case r.topic == from: // longer cycles end at the size limit, because each message encloses the previous one
+	case r.topic != nil && c.OfFailure:
 		return r, failureLoop
+	case r.topic != nil && len(r.topic.fanOuts) > 0 && s.isCongested(r.topic) && s.holdsTooManyCopies(at, r.topic):
+		return r, failureTopicCongested // unlike a pending delivery, an unfinished fan-out keeps its record in memory
 	case err != nil || Size(message.Text, message.Attributes) > maxSize:
 		return r, failureTooLarge
 	}
 	return r, 0
 }
 
-// sendFailure reports whether the destination took the message. Like a dead-letter queue, a queue takes it regardless
-// of storage quotas, because it replaces a pending delivery.
+// sendFailure reports whether the destination took the message. Like a dead-letter queue, it does so regardless of
+// storage quotas and full outboxes, because the message replaces a pending delivery.
 func (s *State) sendFailure(at *Moment, r *failureRoute, left *int) bool {
 	size := Size(r.message.Text, r.message.Attributes)
 	if r.topic == nil {
 		return at.Failures.Send(r.queue, at.Outlet.Store(recordOf(at, &r.message, 0).record), size) == Delivered
 	}
+	r.message.Failure = true
 	f := recordOf(at, &r.message, r.topic.settings.version)
 	f.size, f.fromTarget = size, true
 	s.publishNested(at, r.topic, f, left)

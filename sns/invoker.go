@@ -22,12 +22,11 @@ func (s *State) Invoker(scope arns.Scope, key SubscriptionKey) (target.Invoker, 
 	case sub == nil || sub.protocol != Lambda:
 		return target.Invoker{}, false
 	case sub.target() != nil:
-		from := sub.target().Invoker(t.key.Account)
-		from.RoleARN, from.NeedsAllow = sub.invokingRole(), from.NeedsAllow && !sub.callsFormerFunction()
-		return from, true
+		g := sub.grant()
+		return target.Invoker{Account: t.key.Account, SourceARN: sub.sourceARN(), RoleARN: g.roleARN, NeedsAllow: g.checkPolicy, Predates: !g.honorsDeny}, true
 	default:
 		return target.Invoker{
-			Account: cmp.Or(sub.owner, t.key.Account), SourceARN: scope.Topic(t.key), NeedsAllow: true, Predates: !sub.needsAllow, Subscription: true,
+			Account: cmp.Or(sub.owner, t.key.Account), SourceARN: scope.Topic(t.key), NeedsAllow: true, Predates: !sub.needsAllow,
 		}, true
 	}
 }

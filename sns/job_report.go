@@ -3,6 +3,7 @@ package sns
 import (
 	"cmp"
 
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/target"
 )
 
@@ -30,8 +31,11 @@ const (
 	Permanent         // a client-side error
 	Overdue           // not attempted: waited too long behind an open circuit breaker, or reached its Expiry
 
-	HandlerError // a function was reached, and its handler threw or timed out
-	Postponed    // not attempted: an EndInvocation must be tried again
+	// The remaining verdicts are for functions, and exist from binding.Version on.
+	HandlerError // the function was reached, and its handler threw or timed out
+	Spent        // not attempted: the event exceeds the function's maximum age or retry attempts
+	Denied       // not attempted: the event expired while invoking the function was denied
+	Held         // not attempted: the event expired while the function's reserved concurrency was zero
 )
 
 // Target implements Command.
@@ -73,15 +77,19 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 	if !ok || r.Verdict != Succeeded && r.Attempt != j.Attempts {
 		return 0
 	}
-	if (r.Verdict == HandlerError || r.Verdict == Postponed) && at.Version >= handlerErrorsVersion {
+	verdict := r.Verdict
+	if verdict > Overdue && at.Version < binding.Version {
+		verdict = Permanent // like any unknown verdict
+	}
+	if verdict == HandlerError {
 		s.delayInvocation(at, o, j, r)
 		return 0
 	}
-	if r.Verdict != Overdue {
+	if verdict < Overdue || verdict > Held {
 		o.noteAttempt(s.now, j, r)
 	}
 	var why Outcome
-	switch r.Verdict {
+	switch verdict {
 	case Succeeded:
 		s.removeJob(o, j)
 		s.finishTargetJob(at, o, target.Delivered)
@@ -97,6 +105,8 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 		why = RetriesExhausted
 	case Overdue:
 		why = WaitedTooLong
+	case Spent, Denied, Held:
+		why = verdict.endsInvocation(j)
 	default:
 		why, j.Attempts, j.Status = PermanentFailure, j.Attempts+1, r.Status
 	}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/sorted"
 	"holdfast.internal/pure/fields"
 )
@@ -145,7 +146,7 @@ func jobsFields(f *fields.Walk, jobs *sorted.List[Job], lastJob uint64) *sorted.
 		j.Status = fields.UpTo(f, j.Status, math.MaxUint16)
 		j.Kind = JobKind(f.Byte(byte(j.Kind)))
 		j.Shape = Shape(f.Byte(byte(j.Shape)))
-		if f.Since(handlerErrorsVersion) {
+		if f.Since(binding.Version) {
 			j.HandlerErrors = f.Byte(j.HandlerErrors)
 		}
 		f.Check(j.Number > before.Number, "two jobs of one number")

@@ -33,6 +33,8 @@ type Message struct {
 	// Unfit means that the text for SQS contains characters that SQS forbids (SQS API reference, SendMessage), so it
 	// cannot be delivered raw.
 	Unfit bool
+	// Failure means that the message reports to a failure topic that a function did not process an event.
+	Failure bool
 }
 
 // ProtocolText is the protocol-specific text of a message that was published with MessageStructure json.
@@ -61,11 +63,12 @@ func (m *Message) Variant(p Protocol) Protocol {
 	return 0
 }
 
-// The first byte of each encoding: contentVersion for message content, unfitVersion for the content of an Unfit
-// message, and storedVersion for a stored record. storedVersion differs from the first byte of package sqs's records.
+// The first byte of each encoding: contentVersion plus flags for message content, and storedVersion for a stored
+// record. storedVersion differs from the first byte of package sqs's records.
 const (
 	contentVersion = 1
-	unfitVersion   = 2
+	unfitFlag      = 1
+	failureFlag    = 2
 	storedVersion  = 0x53
 )
 
@@ -75,7 +78,10 @@ var errContent = errors.New("sns: malformed record of a publish")
 func AppendMessage(dst []byte, m *Message) []byte {
 	version := byte(contentVersion)
 	if m.Unfit {
-		version = unfitVersion
+		version += unfitFlag
+	}
+	if m.Failure {
+		version += failureFlag
 	}
 	dst = append(dst, version)
 	dst = append(dst, m.ID[:]...)
@@ -101,13 +107,11 @@ func AppendMessage(dst []byte, m *Message) []byte {
 // ParseMessage decodes the output of AppendMessage. The texts and attribute values in the result alias b.
 func ParseMessage(b []byte) (m Message, err error) {
 	f := fields.Walk{Data: b, Reading: true}
-	switch f.Byte(0) {
-	case contentVersion:
-	case unfitVersion:
-		m.Unfit = true
-	default:
+	flags := f.Byte(0) - contentVersion
+	if flags > unfitFlag|failureFlag {
 		return m, errContent
 	}
+	m.Unfit, m.Failure = flags&unfitFlag != 0, flags&failureFlag != 0
 	f.Fixed(m.ID[:])
 	for _, text := range []*string{&m.TopicARN, &m.Subject, &m.GroupID, &m.DeduplicationID, &m.TraceHeader} {
 		*text = f.Text("")

@@ -90,6 +90,9 @@ func (o *Outbox) Endpoint() (Protocol, string) {
 	return sub.protocol, sub.endpoint
 }
 
+// Subscriber returns the account that owns the subscription or target.
+func (o *Outbox) Subscriber() string { return cmp.Or(o.subscription().owner, o.topic.key.Account) }
+
 // Paused reports whether an operator has paused deliveries.
 func (o *Outbox) Paused() bool { return o.paused }
 

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/pure/fields"
 )
@@ -178,7 +179,7 @@ func (w *topicWalk) subscription(frozen *subscription) *subscription {
 	sub.protocol = Protocol(f.Byte(byte(sub.protocol)))
 	sub.raw = f.Bool(sub.raw)
 	sub.authenticated = f.Bool(sub.authenticated)
-	sub.needsAllow = sub.protocol == Lambda && semantics.WalkHonorsDeny(f, sub.needsAllow)
+	sub.needsAllow = sub.protocol == Lambda && f.Since(binding.Version) && f.Bool(sub.needsAllow)
 	sub.endpoint = f.Text(sub.endpoint)
 	sub.principal = w.shared(sub.principal, w.last.principal)
 	sub.owner = w.shared(sub.owner, w.last.owner)

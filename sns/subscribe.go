@@ -3,7 +3,7 @@ package sns
 import (
 	"slices"
 
-	"holdfast.internal/internal/pure/semantics"
+	"holdfast.internal/internal/pure/binding"
 )
 
 // Subscribe creates a subscription, or returns the existing one with the same topic, protocol and endpoint.
@@ -37,7 +37,7 @@ func (c Subscribe) apply(s *State, at Moment) (Result, *Error) {
 	fresh := &subscription{
 		id: c.Subscription, protocol: c.Protocol, endpoint: c.Endpoint,
 		principal: s.intern(c.Principal), owner: s.intern(c.Owner),
-		needsAllow: c.Protocol == Lambda && !semantics.PredatesDeny(at.Version),
+		needsAllow: c.Protocol == Lambda && at.Version >= binding.Version,
 	}
 	pending := c.Protocol.confirms() || fresh.needsConsent(&at)
 	fresh.authenticated = !pending

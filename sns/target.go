@@ -3,6 +3,7 @@ package sns
 import (
 	"slices"
 
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/pure/fields"
@@ -15,8 +16,14 @@ type targetState struct {
 	// transient means that the subscription exists only while it has pending deliveries, a pause, a running redrive or
 	// dead letters. It takes no part in fan-outs.
 	transient    bool
-	deadLettered bool   // the transient target has dead letters, so it is kept for a redrive
-	formerRole   string // the RoleARN that the target had with its former function; see callsFormerFunction
+	deadLettered bool  // the transient target has dead letters, so it is kept for a redrive
+	former       grant // what the target had with its former function; see callsFormerFunction
+}
+
+// grant holds the fields of a target that decide whether it may invoke a function.
+type grant struct {
+	roleARN                 string
+	checkPolicy, honorsDeny bool
 }
 
 // target returns the subscription's target state, or nil for a subscription of an SNS topic.
@@ -31,13 +38,15 @@ func (s *subscription) target() *targetState {
 // before an update.
 func (s *subscription) callsFormerFunction() bool { return s.endpoint != s.target().ARN }
 
-// invokingRole returns the role of a target's pending deliveries. Those to a former function keep the role that they
-// had, because the update was not authorized for that function.
-func (s *subscription) invokingRole() string {
+// grant returns what authorizes a target's pending deliveries. Those to a former function keep what they had, because
+// the update was not authorized for that function.
+func (s *subscription) grant() grant {
+	t := s.target()
 	if s.callsFormerFunction() {
-		return s.target().formerRole
+		return t.former
 	}
-	return s.target().RoleARN
+	// CheckPolicy has no effect on a function without HonorsDeny, and older snapshots could not keep it.
+	return grant{t.RoleARN, t.CheckPolicy && t.HonorsDeny, t.HonorsDeny}
 }
 
 func byID(a, b *subscription) int { return slices.Compare(a.id[:], b.id[:]) }
@@ -75,13 +84,13 @@ func (s *State) keepTarget(t *topic, sub *subscription) {
 // updateTarget replaces a target's subscription. If the destination changes from a function to another kind, existing
 // pending deliveries still go to that function.
 func (s *State) updateTarget(t *topic, sub *subscription, state targetState) *subscription {
-	state.formerRole = ""
+	state.former = grant{}
 	changed := newTarget(state)
 	changed.number = sub.number
 	if o := t.outbox(sub.id); o != nil && sub.protocol == Lambda && changed.protocol != Lambda {
 		if o.jobs.Len() > 0 {
 			changed.protocol, changed.endpoint = Lambda, sub.endpoint
-			changed.target().formerRole = sub.invokingRole()
+			changed.target().former = sub.grant()
 		} else {
 			o.paused, o.health = false, Health{}
 		}
@@ -212,8 +221,8 @@ func (w *topicWalk) target(sub *subscription) *subscription {
 	state.deadLettered = f.Bool(state.deadLettered)
 	number = fields.UpTo(f, number, maxNumber)
 	formerFunction = f.Text(formerFunction)
-	if formerFunction != "" && f.Since(target.RoleVersion) {
-		state.formerRole = f.Text(state.formerRole)
+	if formerFunction != "" && f.Since(binding.Version) {
+		state.former = grant{f.Text(state.former.roleARN), f.Bool(state.former.checkPolicy), f.Bool(state.former.honorsDeny)}
 	}
 	if !f.Reading {
 		return sub

@@ -41,7 +41,7 @@ func (o Outcome) errorCode() string {
 	switch o {
 	case QueueGone, QueueElsewhere, destinationGone, functionGone:
 		return "NO_RESOURCE"
-	case QueueDenied, topicDenied, functionDenied, roleDenied:
+	case QueueDenied, topicDenied, functionDenied, roleDenied, invocationDenied:
 		return "NO_PERMISSIONS"
 	case invalidInput:
 		return "INVALID_JSON"

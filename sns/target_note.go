@@ -72,4 +72,8 @@ func NoteAttributes(note string) (list []MessageAttribute) {
 	return list
 }
 
-var retryConditions = map[Outcome]string{RetriesExhausted: "MaximumRetryAttempts", eventTooOld: "MaximumEventAgeInSeconds"}
+const maximumAge = "MaximumEventAgeInSeconds"
+
+var retryConditions = map[Outcome]string{
+	RetriesExhausted: "MaximumRetryAttempts", eventTooOld: maximumAge, invocationExpired: maximumAge, invocationDenied: maximumAge, invocationHeld: maximumAge,
+}

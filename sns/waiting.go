@@ -83,17 +83,12 @@ func (s *State) mustWait(at *Moment, t *topic, state *targetState, forwarded boo
 		return s.atJobLimit(at, t.key.Account, forAcceptedWork)
 	case target.Topic:
 		dest := s.topics[state.topicKey()]
-		return dest != nil && s.cannotTakeAccepted(at, dest)
+		return dest != nil && (!dest.damaged && s.topicIsOverfull(at, dest) || len(dest.fanOuts) > 0 && s.isCongested(dest) || s.holdsTooManyCopies(at, dest))
 	case target.Bus:
 		dest := s.internal[state.topicKey()]
 		return dest != nil && !forwarded && (s.isCongested(dest) && dest.charged[ofForwarded].Count > 0 || s.holdsTooManyCopies(at, dest))
 	}
 	return false
-}
-
-// cannotTakeAccepted reports whether accepted work must wait before it is published to an SNS topic.
-func (s *State) cannotTakeAccepted(at *Moment, dest *topic) bool {
-	return !dest.damaged && s.topicIsOverfull(at, dest) || len(dest.fanOuts) > 0 && s.isCongested(dest) || s.holdsTooManyCopies(at, dest)
 }
 
 // limitsAt returns the Moment with which to decide whether f must wait. For an urgent fan-out, no quota is exceeded.

@@ -29,8 +29,23 @@ type attempt struct {
 	traced      bool // the request carries the message's trace header
 	render      func() (raftfsm.Rendered, error)
 
-	failures      *failurePolicy // nil unless the endpoint is a function
+	failures      *failurePolicy // nil unless the endpoint is a function, and the state version has handler errors
+	verdict       sns.Verdict    // set if the event has expired, and is only rendered for its failure destinations
 	errorResponse []byte         // see delivery.Request.ErrorResponse
+}
+
+// newAttempt pins the body of a pending delivery, so the attempt must be rendered.
+func newAttempt(v *view, l *lane, o *sns.Outbox, number uint64) *attempt {
+	version := v.Settings().Version
+	a := &attempt{Call: o.Call(number), lane: l, contentType: l.policy.ContentType, traced: version >= traceVersion}
+	a.render = v.Render(&a.Call)
+	if l.callee != nil {
+		a.callee = l.callee.Callee
+	}
+	if l.callee != nil && version >= binding.Version {
+		a.failures = a.failurePolicy(v.View)
+	}
+	return a
 }
 
 var verdicts = [...]sns.Verdict{delivery.Delivered: sns.Succeeded, delivery.Retryable: sns.Retryable, delivery.Permanent: sns.Permanent}
@@ -47,7 +62,7 @@ func (d *dispatcher) render(a *attempt) (message raftfsm.Rendered, err error) {
 }
 
 // attempt renders the message and calls the endpoint. The report has no verdict if the leader lease expired before the
-// call, or if leadership was lost during it.
+// call, if leadership was lost during it, or if the event went to its failure destinations without a call.
 func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts}
 	message, err := d.render(a)
@@ -59,12 +74,15 @@ func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	if ctx.Err() != nil || !d.MayCall() {
 		return report
 	}
-	if d.endIfSpent(ctx, a, &message, &report) {
+	if d.endIfSpent(ctx, a, &message, report) {
 		return report
 	}
 	result := d.Send(ctx, a.request(&message))
 	if ctx.Err() != nil {
 		return report
+	}
+	if result.Cause == delivery.HandlerFailed && a.failures == nil { // as leaders of earlier releases count it
+		result = delivery.Result{Class: delivery.Delivered, Cause: delivery.Answered, Status: result.Status}
 	}
 	report.Verdict, report.Status, report.Detail = verdicts[result.Class], uint16(result.Status), result.Detail
 	if result.Cause == delivery.AddressRefused {
@@ -112,8 +130,8 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 	}
 	switch a.Protocol {
 	case sns.Lambda:
-		r.Channel, r.Callee, r.UnknownIsPermanent = delivery.Function, a.callee, a.SourceARN != ""
-		r.ErrorResponse = &a.errorResponse
+		r.Channel, r.Callee, r.ErrorResponse = delivery.Function, a.callee, &a.errorResponse
+		r.UnknownIsPermanent = a.SourceARN != "" && !a.callee.Created // a created function exists, and may get a URL
 	case sns.Email, sns.EmailJSON:
 		r.Channel, r.Subject, r.SenderName, r.Time = delivery.Mail, m.Subject, a.DisplayName, time.UnixMilli(int64(message.At))
 	default:

@@ -43,6 +43,7 @@ type dispatcher struct {
 
 	// These bound the messages that are being read and rendered. Signed ones wait for a core while they hold a slot.
 	signed, unsigned semaphore.Fair
+	ending           semaphore.Fair // bounds the expired events that are on their way to failure destinations
 
 	mu        sync.Mutex // guards the fields below; taken after the state machine's lock
 	lanes     map[sns.SubscriptionKey]*lane
@@ -50,8 +51,9 @@ type dispatcher struct {
 	endpoints endpoints
 	granted   map[*endpoint]func() // function slots acquired for waiting endpoints, as release functions
 	functions functions
-	taken     int    // sum of len(lane.taken) over all lanes
-	revision  uint64 // state revision up to which outbox changes have been processed
+	expired   []*attempt // found in this round, to be ended by goroutines
+	taken     int        // sum of len(lane.taken) over all lanes
+	revision  uint64     // state revision up to which outbox changes have been processed
 }
 
 // view holds the replicated state and the cluster time that one scheduling round uses.
@@ -68,13 +70,14 @@ func newDispatcher(c Config, refused *atomic.Uint64) *dispatcher {
 		refused:   refused,
 		signed:    semaphore.Fair{Limit: 4 * runtime.GOMAXPROCS(0)},
 		unsigned:  semaphore.Fair{Limit: 4 * runtime.GOMAXPROCS(0)},
+		ending:    semaphore.Fair{Limit: maxEnding},
 		reports:   make(chan sns.Report, maxTaken),
 		wake:      make(chan struct{}, 1),
 		lanes:     map[sns.SubscriptionKey]*lane{},
 		timers:    schedule.New(func(a, b *lane) int { return a.key.Compare(b.key) }),
 		endpoints: endpoints{byName: map[string]*endpoint{}},
 		granted:   map[*endpoint]func(){},
-		functions: functions{directory: &invocation.Directory{}, lanes: map[function.Key]map[*lane]struct{}{}, awaitRole: map[*lane]struct{}{}},
+		functions: functions{directory: &invocation.Directory{}, lanes: map[function.Key]map[*lane]struct{}{}, awaitRole: map[string]*deniedRole{}},
 	}
 }
 
@@ -108,6 +111,7 @@ func (d *dispatcher) round(ctx context.Context, state raftfsm.View, now sns.Time
 	defer d.mu.Unlock()
 	settings := state.Settings()
 	v := &view{View: state, now: max(now, state.Now()), fallback: settings.HTTPPolicy, scope: settings.ARNs()}
+	defer d.endExpired(ctx)
 	d.followDefinitions(v)
 	d.followChanges(v)
 	for left := roundSteps; left > 0 && d.timers.Next() <= v.now; left-- {
@@ -147,7 +151,7 @@ func (d *dispatcher) followChanges(v *view) {
 	for revision, key := range v.Topics().ChangedSince(d.revision) {
 		if o := v.Topics().Outbox(key); o != nil {
 			if d.lanes[key] == nil {
-				d.lanes[key] = &lane{key: key, breaker: breakerOf(o.Health()), createdAt: v.now, taken: map[uint64]struct{}{}}
+				d.lanes[key] = &lane{key: key, account: o.Subscriber(), breaker: breakerOf(o.Health()), createdAt: v.now, taken: map[uint64]struct{}{}}
 			}
 			d.look(v, d.lanes[key])
 		}
@@ -174,7 +178,7 @@ func (d *dispatcher) look(v *view, l *lane) {
 		d.timers.Note(l, l.expiry(o))
 	case at != clustertime.Never:
 		d.timers.Note(l, at)
-	case len(l.taken) > 0 || l.line != nil: // release or dispatch will reschedule the lane
+	case len(l.taken) > 0 || l.waiting != nil: // release or dispatch will reschedule the lane
 	case v.now < l.usedAt.Add(laneLinger):
 		d.timers.Note(l, l.usedAt.Add(laneLinger))
 	default:
@@ -206,12 +210,19 @@ func (d *dispatcher) next(v *view, l *lane, o *sns.Outbox) (number uint64, at sn
 	return d.next(v, l, o)
 }
 
-// reportOverdue reports as many of a lane's overdue jobs as the limits allow, and returns when to check again.
+// reportOverdue reports as many of a lane's overdue jobs as the limits allow, and returns when to check again. Those of
+// a function with failure destinations are left to endExpired.
 func (d *dispatcher) reportOverdue(v *view, l *lane, o *sns.Outbox) (again sns.Time) {
 	jobs, again := l.overdue(v, o, maxTaken-maxRunning-d.taken)
 	for _, j := range jobs {
 		d.take(l, j.Number)
-		d.reports <- sns.Report{Subscription: l.key, Job: j.Number, Attempt: j.Attempts, Verdict: sns.Overdue}
+		if _, verdict := l.callee.expiry(o, j); l.callee.hasDestinations() {
+			a := newAttempt(v, l, o, j.Number)
+			a.verdict = verdict
+			d.expired = append(d.expired, a)
+		} else {
+			d.reports <- sns.Report{Subscription: l.key, Job: j.Number, Attempt: j.Attempts, Verdict: verdict}
+		}
 	}
 	return again
 }
@@ -233,16 +244,12 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 		o := v.Topics().Outbox(l.key)
 		if number, at := d.next(v, l, o); at <= v.now && !l.held(v.now) && l.endpoint == from.endpoint {
 			l.noteWait(v.now, o)
-			a := &attempt{Call: o.Call(number), lane: l, line: from, releaseSlot: releaseSlot, contentType: l.policy.ContentType}
-			a.render, a.traced = v.Render(&a.Call), v.Settings().Version >= traceVersion
-			if l.callee != nil {
-				a.callee = l.callee.Callee
-				a.failures = a.failurePolicy(v.View)
-			}
+			a := newAttempt(v, l, o, number)
+			a.line, a.releaseSlot = from, releaseSlot
 			l.throttle.spend()
 			d.take(l, number)
 			l.running++
-			d.endpoints.begin(from)
+			d.endpoints.begin(from, l.account)
 			d.workers.Go(func() { d.finish(a, d.attempt(ctx, a)) })
 		} else {
 			releaseSlot()
@@ -259,7 +266,7 @@ func (d *dispatcher) finish(a *attempt, r sns.Report) {
 	a.releaseSlot()
 	now := d.Now()
 	d.mu.Lock()
-	d.endpoints.end(a.line)
+	d.endpoints.end(a.line, a.lane.account)
 	a.lane.running--
 	a.lane.note(now, r.Verdict)
 	d.timers.Note(a.lane, now)
@@ -268,7 +275,7 @@ func (d *dispatcher) finish(a *attempt, r sns.Report) {
 		d.release(r)
 		return
 	}
-	d.reports <- a.forStateVersion(r)
+	d.reports <- r
 	d.awaken()
 }
 

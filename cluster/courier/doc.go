@@ -8,15 +8,16 @@
 // Each subscription with jobs has an outbox in the replicated state, and a lane here with its own circuit breaker and
 // rate limit. A lane with a due job queues in a line at its endpoint. A line with spare capacity queues in one of two
 // shares of the total concurrency: one for healthy subscriptions, and a capped one for failing subscriptions, so that
-// dead endpoints cannot starve the rest. All three levels are served round-robin (endpoint.go). Functions also need a
+// dead endpoints cannot starve the rest. All levels are served round-robin, and each account has slots of its own on
+// top of both limits, so that its hanging endpoints cannot stall another account (endpoint.go). Functions also need a
 // slot of a limit shared with other workers (function_slots.go). A lane whose function is denied or held queues nowhere
 // until that changes (functions.go).
 //
 // One goroutine serves all these queues (dispatcher.go), so a waiting job costs neither a goroutine nor a timer. Each
 // attempt runs in its own goroutine (attempt.go), and one more batches the reports into commands (reporter.go).
 //
-// The exception to the state machine's authority is a function's event whose handler keeps failing. The worker ends it
-// (invocation.go), because only the worker can read the event to build the failure messages.
+// The exception to the state machine's authority is a function's event that expires or whose handler keeps failing. The
+// worker ends it (expiry.go, invocation.go), because only the worker can read the event to build the failure messages.
 //
 // # Invariants
 //

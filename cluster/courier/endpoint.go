@@ -2,21 +2,24 @@ package courier
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	accountshare "holdfast.internal/internal/pure/share"
 	"holdfast.internal/sns"
 )
 
-// Limits on concurrent attempts.
+// Limits on concurrent attempts. One account can reach the first two, so the shares of the other accounts come on top
+// of them (see package share).
 const (
 	maxRunning         = 1024
 	maxFailingRunning  = 256 // across all subscriptions whose last attempt failed
 	maxEndpointRunning = 32  // per endpoint; functions use their configured concurrency instead
 
-	// freePerAttempt is how many slots must be free for each concurrent attempt of an endpoint beyond its first. A
-	// hanging endpoint counts as healthy until its first timeout, and must not take every slot in the meantime.
+	// freePerAttempt is how many slots must be free for each concurrent attempt of an endpoint beyond an account's first.
+	// A hanging endpoint counts as healthy until its first timeout, and must not take every slot in the meantime.
 	freePerAttempt = 16
 )
 
@@ -61,19 +64,40 @@ type endpoint struct {
 
 func (e *endpoint) running() int { return e.healthy.running + e.failing.running }
 
+// load counts running attempts.
+type load struct {
+	running   int
+	byAccount accountshare.Usage
+}
+
+func (l *load) add(account string, n int) {
+	if l.byAccount == nil {
+		l.byAccount = accountshare.Usage{}
+	}
+	l.running += n
+	l.byAccount.Add(account, n)
+}
+
 // line queues an endpoint's healthy lanes or its failing lanes. Each endpoint has one line per share.
 type line struct {
 	endpoint *endpoint
 	share    *share
-	running  int          // running attempts that were started from this line
-	due      queue[*lane] // lanes that have a job due
-	queued   bool         // whether the line is in share.lines
+	load                     // attempts that were started from this line
+	accounts queue[*waiting] // the accounts that have lanes with a job due
+}
+
+// waiting holds one account's lanes in a line, so that an account at its limit does not block the others.
+type waiting struct {
+	line    *line
+	account string
+	lanes   queue[*lane]
+	queued  bool // whether it is in share.waiting
 }
 
 // share is the part of the total concurrency used by either the failing subscriptions or the healthy ones.
 type share struct {
-	running int
-	lines   accountQueue[*line] // each under the account of its first lane
+	load
+	waiting accountQueue[*waiting]
 }
 
 // endpoints picks the next lane to run, by round-robin over the two shares, a share's accounts, an account's endpoints
@@ -110,22 +134,28 @@ func (s *endpoints) dropIfUnused(e *endpoint) {
 
 func (s *endpoints) running() int { return s.healthy.running + s.failing.running }
 
-// free returns how many more attempts a share may start.
-func (s *endpoints) free(of *share) int {
+// free returns how many more attempts an account may start in a share.
+func (s *endpoints) free(of *share, account string) int {
+	n := freeOf(maxRunning, s.running(), s.healthy.byAccount[account]+s.failing.byAccount[account])
 	if of == &s.failing {
-		return min(maxRunning-s.running(), maxFailingRunning-of.running)
+		return min(n, freeOf(maxFailingRunning, of.running, of.byAccount[account]))
 	}
-	return maxRunning - s.running()
+	return n
 }
 
-// hasRoom reports whether a line may start an attempt. Failing subscriptions may use only half of an endpoint's
+// freeOf returns how much of a limit an account may still use, if it uses own and all accounts together use total.
+func freeOf(limit, total, own int) int {
+	return max(limit-total, min(accountshare.Limit(limit).Share()-own, accountshare.OverallFactor*limit-total))
+}
+
+// hasRoom reports whether an account may start an attempt in a line. Failing subscriptions may use only half of an endpoint's
 // concurrency, which leaves the rest to healthy ones.
-func (s *endpoints) hasRoom(q *line) bool {
-	e, most := q.endpoint, 1+s.free(q.share)/freePerAttempt
-	if q.share == &s.failing {
-		most = min(most, (e.concurrency+1)/2)
+func (s *endpoints) hasRoom(q *line, account string) bool {
+	e := q.endpoint
+	if q.share == &s.failing && q.running >= (e.concurrency+1)/2 {
+		return false
 	}
-	return q.running < most && e.running() < e.concurrency
+	return q.byAccount[account] <= s.free(q.share, account)/freePerAttempt && e.running() < e.concurrency
 }
 
 // enqueue adds a lane to its endpoint's healthy or failing line, unless it is already there.
@@ -134,18 +164,29 @@ func (s *endpoints) enqueue(l *lane) {
 	if l.failing() {
 		q = &l.endpoint.failing
 	}
-	if l.line != q {
+	if l.waiting == nil || l.waiting.line != q {
 		l.leaveLine()
-		l.line = q
-		q.due.push(l)
+		l.waiting = q.waitingOf(l.account)
+		l.waiting.lanes.push(l)
 	}
-	q.lineUp()
+	l.waiting.lineUp()
+}
+
+func (q *line) waitingOf(account string) *waiting {
+	if i := slices.IndexFunc(q.accounts, func(w *waiting) bool { return w.account == account }); i >= 0 {
+		return q.accounts[i]
+	}
+	w := &waiting{line: q, account: account}
+	q.accounts.push(w)
+	return w
 }
 
 func (l *lane) leaveLine() {
-	if l.line != nil {
-		l.line.due.remove(l)
-		l.line = nil
+	if w := l.waiting; w != nil {
+		if w.lanes.remove(l); len(w.lanes) == 0 {
+			w.line.accounts.remove(w)
+		}
+		l.waiting = nil
 	}
 }
 
@@ -155,10 +196,27 @@ func (e *endpoint) lineUp() {
 }
 
 func (q *line) lineUp() {
-	if !q.queued && len(q.due) > 0 {
-		q.queued = true
-		q.share.lines.push(q.due[0].key.Topic.Account, q)
+	for _, w := range q.accounts {
+		w.lineUp()
 	}
+}
+
+func (w *waiting) lineUp() {
+	if !w.queued {
+		w.queued = true
+		w.line.share.waiting.push(w.account, w)
+	}
+}
+
+// pop removes the first lane, and moves the account to the end of the line.
+func (w *waiting) pop() *lane {
+	l := w.lanes.pop()
+	l.waiting = nil
+	if w.line.accounts.remove(w); len(w.lanes) > 0 {
+		w.line.accounts.push(w)
+		w.lineUp()
+	}
+	return l
 }
 
 // next dequeues the next lane that may start an attempt, and returns it with its line, or nil if there is none.
@@ -179,27 +237,26 @@ func (s *endpoints) next(takeSlot func(*endpoint) bool) (*lane, *line) {
 // nextOf is like next, but for one share. A line at its limit is dropped from the share's queue until an attempt of its
 // endpoint ends or a function slot is granted.
 func (s *endpoints) nextOf(sh *share, takeSlot func(*endpoint) bool) (*lane, *line) {
-	for !sh.lines.isEmpty() && s.free(sh) > 0 {
-		q := sh.lines.pop()
-		q.queued = false
-		if len(q.due) > 0 && s.hasRoom(q) && takeSlot(q.endpoint) {
-			l := q.due.pop()
-			l.line = nil
-			q.lineUp()
-			return l, q
+	for {
+		w, ok := sh.waiting.pop(func(account string) bool { return s.free(sh, account) > 0 })
+		if !ok {
+			return nil, nil
+		}
+		w.queued = false
+		if len(w.lanes) > 0 && s.hasRoom(w.line, w.account) && takeSlot(w.line.endpoint) {
+			return w.pop(), w.line
 		}
 	}
-	return nil, nil
 }
 
-func (s *endpoints) begin(q *line) {
-	q.running++
-	q.share.running++
+func (s *endpoints) begin(q *line, account string) {
+	q.add(account, 1)
+	q.share.add(account, 1)
 }
 
-func (s *endpoints) end(q *line) {
-	q.running--
-	q.share.running--
+func (s *endpoints) end(q *line, account string) {
+	q.add(account, -1)
+	q.share.add(account, -1)
 	q.endpoint.lineUp()
 	s.dropIfUnused(q.endpoint)
 }

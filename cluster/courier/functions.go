@@ -1,6 +1,8 @@
 package courier
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"holdfast.internal/iam"
@@ -22,18 +24,32 @@ type callee struct {
 	invocation.Function
 	from eventtarget.Invoker
 
-	denied       bool
+	blocked      sns.Verdict // sns.Denied or sns.Held if the function may not be invoked; otherwise 0
 	decidedUntil sns.Time
-	identities   *iam.State // with which denied was decided
+	roleRevision uint64 // with which blocked was decided
+}
+
+// deniedRole holds the lanes that were denied at one revision of their role.
+type deniedRole struct {
+	revision uint64
+	lanes    map[*lane]struct{}
+}
+
+// roleRevision returns 0 if the role does not exist.
+func roleRevision(identities *iam.State, arn string) uint64 {
+	if r := identities.RoleByARN(arn); r != nil {
+		return r.Revision
+	}
+	return 0
 }
 
 // functions indexes the lanes that invoke functions, so that a change revisits only the lanes that it concerns.
 type functions struct {
 	authorizer invocation.Authorizer
 	directory  *invocation.Directory
-	identities *iam.State
+	identities uint64 // the revision up to which changes of roles have been followed
 	lanes      map[function.Key]map[*lane]struct{}
-	awaitRole  map[*lane]struct{} // lanes whose role is denied
+	awaitRole  map[string]*deniedRole // by ARN
 }
 
 func (fs *functions) add(l *lane) {
@@ -52,8 +68,40 @@ func (fs *functions) remove(l *lane) {
 	if delete(fs.lanes[key], l); len(fs.lanes[key]) == 0 {
 		delete(fs.lanes, key)
 	}
-	delete(fs.awaitRole, l)
+	fs.stopAwaiting(l)
 	l.callee = nil
+}
+
+func (fs *functions) await(l *lane) {
+	arn := l.callee.from.RoleARN
+	if fs.awaitRole[arn] == nil {
+		fs.awaitRole[arn] = &deniedRole{l.callee.roleRevision, map[*lane]struct{}{}}
+	}
+	fs.awaitRole[arn].lanes[l] = struct{}{}
+}
+
+func (fs *functions) stopAwaiting(l *lane) {
+	arn := l.callee.from.RoleARN
+	if role := fs.awaitRole[arn]; role != nil {
+		if delete(role.lanes, l); len(role.lanes) == 0 {
+			delete(fs.awaitRole, arn)
+		}
+	}
+}
+
+// followRoles removes and returns the denied lanes whose role has changed.
+func (fs *functions) followRoles(identities *iam.State) (changed []*lane) {
+	if fs.identities == identities.Revision() {
+		return nil
+	}
+	fs.identities = identities.Revision()
+	for arn, role := range fs.awaitRole {
+		if role.revision != roleRevision(identities, arn) {
+			changed = slices.AppendSeq(changed, maps.Keys(role.lanes))
+			delete(fs.awaitRole, arn)
+		}
+	}
+	return changed
 }
 
 // followDefinitions rebinds the lanes whose settings or function have changed, and revisits those that a change of
@@ -84,11 +132,8 @@ func (d *dispatcher) followDefinitions(v *view) {
 			d.timers.Note(l, v.now)
 		}
 	}
-	if fs.identities != v.Identities() {
-		fs.identities = v.Identities()
-		for l := range fs.awaitRole {
-			d.timers.Note(l, v.now)
-		}
+	for _, l := range fs.followRoles(v.Identities()) {
+		d.timers.Note(l, v.now)
 	}
 }
 
@@ -110,21 +155,21 @@ func (fs *functions) blockedUntil(v *view, l *lane) sns.Time {
 	case c == nil || !c.HasURL(): // the attempt reports a missing URL
 		return 0
 	case c.Held():
+		c.blocked = sns.Held
 		return v.now.Add(deniedFor)
 	case !fs.directory.Enforced():
 		return 0
 	}
-	if v.now >= c.decidedUntil || c.from.RoleARN != "" && c.identities != fs.identities {
-		c.denied, c.identities = fs.authorizer.Invoke(v.View, v.now, c.from, &c.Function).Denied(), fs.identities
-		c.decidedUntil = v.now.Add(allowedFor)
-		if delete(fs.awaitRole, l); c.denied {
-			c.decidedUntil = v.now.Add(deniedFor)
+	if revision := roleRevision(v.Identities(), c.from.RoleARN); v.now >= c.decidedUntil || revision != c.roleRevision {
+		c.blocked, c.decidedUntil, c.roleRevision = 0, v.now.Add(allowedFor), revision
+		if fs.authorizer.Invoke(v.View, v.now, c.from, &c.Function).Denied() {
+			c.blocked, c.decidedUntil = sns.Denied, v.now.Add(deniedFor)
 		}
-		if c.denied && c.from.RoleARN != "" {
-			fs.awaitRole[l] = struct{}{}
+		if fs.stopAwaiting(l); c.blocked != 0 && c.from.RoleARN != "" {
+			fs.await(l)
 		}
 	}
-	if c.denied {
+	if c.blocked != 0 {
 		return c.decidedUntil
 	}
 	return 0

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/pure/clustertime"
@@ -13,8 +14,14 @@ import (
 	"holdfast.internal/sns"
 )
 
-// maxHandlerRetries is how often Lambda retries an event after a handler error, unless MaximumRetryAttempts is lower.
-const maxHandlerRetries = 2
+const (
+	// maxHandlerRetries is how often Lambda retries an event after a handler error, unless MaximumRetryAttempts is lower.
+	maxHandlerRetries = 2
+	// maxEnding is the limit of dispatcher.ending. Each such event is in memory up to three times.
+	maxEnding = 32
+	// endRetry is the delay after an sns.EndInvocation that failed.
+	endRetry = time.Second
+)
 
 // The values of an invocation record's condition.
 const (
@@ -27,11 +34,8 @@ type failurePolicy struct {
 	function *function.Function // nil unless the function was created
 	scope    arns.Scope
 	minute   time.Duration
-	legacy   bool // the state version has no commands for handler errors
 	retries  int
-	expiry   sns.Time // when the event exceeds the function's maximum age
-	// targetExpiry is when the dispatcher reports the delivery as overdue, which bypasses the failure destinations.
-	targetExpiry sns.Time
+	expiry   sns.Time // when the event exceeds the maximum age of the function or the target
 }
 
 // failurePolicy returns the policy that applies now to an attempt that calls a function.
@@ -40,20 +44,13 @@ func (a *attempt) failurePolicy(v raftfsm.View) *failurePolicy {
 	name, _, _ := strings.Cut(a.callee.Name, ":")
 	p := &failurePolicy{
 		function: function.All(v).Find(function.Key{Account: a.callee.Account, Name: name}),
-		scope:    settings.ARNs(), minute: settings.Minute, legacy: settings.Version < function.Version,
-		retries: maxHandlerRetries, expiry: clustertime.Never, targetExpiry: clustertime.Never,
+		scope:    settings.ARNs(), minute: settings.Minute, retries: maxHandlerRetries, expiry: clustertime.Never,
 	}
-	since := a.CreatedAt
 	if o := v.Topics().Outbox(a.Subscription); o != nil {
-		since, p.targetExpiry = max(since, o.ResumedAt()), o.Expiry(a.Job)
+		p.expiry = min(o.Expiry(a.Job), functionExpiry(p.function, o, a.Job))
 	}
-	if p.function != nil && p.function.EventInvoke != nil {
-		if retries := p.function.EventInvoke.MaxRetries; retries != nil {
-			p.retries = min(p.retries, *retries)
-		}
-		if seconds := p.function.EventInvoke.MaxAgeSeconds; seconds != nil {
-			p.expiry = since.Add(time.Duration(*seconds) * time.Second)
-		}
+	if f := p.function; f != nil && f.EventInvoke != nil && f.EventInvoke.MaxRetries != nil {
+		p.retries = min(p.retries, *f.EventInvoke.MaxRetries)
 	}
 	return p
 }
@@ -63,14 +60,14 @@ func (p *failurePolicy) condition(handlerErrors int, at sns.Time) string {
 	switch {
 	case handlerErrors > p.retries:
 		return retriesExhausted
-	case at >= p.expiry, handlerErrors > 0 && at >= p.targetExpiry:
+	case at >= p.expiry:
 		return eventAgeExceeded
 	}
 	return ""
 }
 
 // endIfSpent ends an invocation that must not be attempted again, and reports whether it is one.
-func (d *dispatcher) endIfSpent(ctx context.Context, a *attempt, message *raftfsm.Rendered, report *sns.Report) bool {
+func (d *dispatcher) endIfSpent(ctx context.Context, a *attempt, message *raftfsm.Rendered, report sns.Report) bool {
 	if a.failures == nil {
 		return false
 	}
@@ -78,7 +75,7 @@ func (d *dispatcher) endIfSpent(ctx context.Context, a *attempt, message *raftfs
 	if f.condition = a.failures.condition(f.invocations, f.at); f.condition == "" {
 		return false
 	}
-	report.Verdict = sns.Postponed
+	report.Verdict = sns.Spent
 	d.end(ctx, a.failures, &f, report)
 	return true
 }
@@ -93,15 +90,15 @@ func (d *dispatcher) handlerFailed(ctx context.Context, a *attempt, message *raf
 		detail: report.Detail, response: a.errorResponse,
 	}
 	retryAt := f.at.Add(time.Duration(f.invocations) * a.failures.minute)
-	if f.condition = a.failures.condition(f.invocations, retryAt); f.condition != "" && !a.failures.legacy {
-		d.end(ctx, a.failures, &f, report)
+	if f.condition = a.failures.condition(f.invocations, retryAt); f.condition != "" {
+		d.end(ctx, a.failures, &f, *report) // if that fails, the report reschedules the delivery for endIfSpent
 	}
 }
 
-// end proposes the end of an invocation. If that fails or has no effect, the report reschedules the delivery, and
-// endIfSpent tries again. The attempt keeps its slot meanwhile, which bounds the memory of these commands.
-func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, report *sns.Report) {
-	c := sns.EndInvocation{Report: *report, Event: f.message.Message.ID}
+// end proposes the end of an invocation. If that fails, the delivery stays pending, and is ended again later. The caller
+// holds a slot meanwhile, which bounds the memory of these commands.
+func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, report sns.Report) {
+	c := sns.EndInvocation{Report: report, Event: f.message.Message.ID, OfFailure: f.message.Message.Failure}
 	var bodies [][]byte
 	add := func(destination string, m *sns.Message) {
 		var content []byte
@@ -122,17 +119,6 @@ func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, repo
 	}
 	if outcome, err := d.ProposeWithBodies(ctx, c, bodies); cmp.Or(err, outcome.Err) != nil {
 		d.Logger.Debug("cannot record the failure of an invocation", "err", cmp.Or(err, outcome.Err))
+		ctxtime.Sleep(ctx, endRetry)
 	}
-}
-
-// forStateVersion replaces a verdict that the active state version lacks. The event then gets three attempts on the
-// schedule of other failures, and goes to the dead-letter queue of its subscription or target.
-func (a *attempt) forStateVersion(r sns.Report) sns.Report {
-	if r.Verdict == sns.HandlerError && a.failures.legacy {
-		r.Verdict = sns.Permanent
-		if a.Attempts < maxHandlerRetries {
-			r.Verdict = sns.Retryable
-		}
-	}
-	return r
 }

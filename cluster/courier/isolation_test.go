@@ -142,23 +142,62 @@ func TestFunctionConcurrencyFollowsTheSettings(t *testing.T) {
 	})
 }
 
-func TestAccountsTakeTurnsWhenAllSlotsAreBusy(t *testing.T) {
-	withLeader(t, func(t *testing.T, l *leader) {
-		for i := range 4 * maxRunning {
-			l.subscribe(fmt.Sprint(i), response{200, time.Second}, "")
-		}
-		l.publish(1)
-		for l.census().Jobs < 4*maxRunning {
+func TestHangingEndpointsDoNotStallAnotherAccount(t *testing.T) {
+	const long = 15 * time.Minute
+	for _, failing := range []bool{false, true} {
+		withLeader(t, func(t *testing.T, l *leader) {
+			var hooks []*hook
+			for i := range maxRunning + 1 {
+				hooks = append(hooks, l.subscribe(fmt.Sprint(i), response{0, long}, ""))
+			}
+			hooks = append(hooks, l.subscribeTo(sns.Email, "first@example.test", response{0, long})) // waits for the shared relay
+			limit := maxRunning
+			if failing {
+				limit = maxFailingRunning
+				for _, h := range hooks {
+					h.set(fails)
+				}
+			}
+			l.publish(1)
 			l.do(raftfsm.Pulse{})
-		}
-		time.Sleep(100 * time.Millisecond)
-		equal(t, "running", l.Stats().Running, maxRunning)
+			time.Sleep(time.Second)
+			for _, h := range hooks {
+				h.set(response{0, long})
+			}
+			time.Sleep(30 * time.Second)
+			equal(t, "running", l.Stats().Running, limit)
 
-		l.topic = sns.TopicKey{Account: "222222222222", Name: "t"}
-		l.do(sns.CreateTopic{Topic: l.topic})
-		other := l.subscribe("other", accepts, "")
-		l.publish(1)
-		time.Sleep(time.Second)
-		equal(t, "delivered for the other account when the first slots became free", other.count(200), 1)
-	})
+			l.topic = sns.TopicKey{Account: "222222222222", Name: "t"}
+			l.do(sns.CreateTopic{Topic: l.topic})
+			others := []*hook{l.subscribe("other", fails, ""), l.subscribeTo(sns.Email, "second@example.test", fails)}
+			l.publish(1)
+			time.Sleep(time.Second)
+			for _, h := range others {
+				equal(t, "first attempts for the other account", h.count(500), 1)
+				h.set(accepts)
+			}
+			time.Sleep(30 * time.Second)
+			for _, h := range others {
+				equal(t, "retries for the other account", h.count(200), 1)
+			}
+		})
+	}
+}
+
+func TestAccountsTakeTurnsWhenAllSlotsAreBusy(t *testing.T) {
+	var q accountQueue[int]
+	for i, account := range []string{"full", "a", "a", "a", "b"} {
+		q.push(account, i)
+	}
+	var got []int
+	for full := range 2 {
+		for {
+			i, ok := q.pop(func(account string) bool { return account != "full" || full == 1 })
+			if !ok {
+				break
+			}
+			got = append(got, i)
+		}
+	}
+	equal(t, "order", fmt.Sprint(got), "[1 4 2 3 0]")
 }

@@ -26,6 +26,7 @@ type lane struct {
 	schedule.Slot // entry in dispatcher.timers: when to check the outbox again
 	breaker
 	key          sns.SubscriptionKey
+	account      string // the subscriber, against whose share the attempts count
 	address      string // the subscription's address when the lane was bound to endpoint
 	endpoint     *endpoint
 	callee       *callee       // nil unless the endpoint is a function
@@ -34,7 +35,7 @@ type lane struct {
 	throttle     throttle
 	running      int                 // attempts in progress
 	taken        map[uint64]struct{} // jobs that are running or whose report is not yet applied
-	line         *line               // the line in which the lane is queued; nil if it is not queued
+	waiting      *waiting            // where the lane is queued; nil if it is not queued
 	waitingSince sns.Time            // since when the lane is queued with no attempt running; otherwise 0
 	waits        waits
 	createdAt    sns.Time
@@ -75,7 +76,7 @@ func (l *lane) next(v *view, o *sns.Outbox) (number uint64, at sns.Time) {
 // expiry returns when the oldest job that is not taken reaches its age limit, or clustertime.Never if none will.
 func (l *lane) expiry(o *sns.Outbox) sns.Time {
 	for j := range o.ByAge {
-		at := o.Expiry(j)
+		at, _ := l.callee.expiry(o, j)
 		if _, taken := l.taken[j.Number]; !taken || at == clustertime.Never {
 			return at
 		}
@@ -86,13 +87,13 @@ func (l *lane) expiry(o *sns.Outbox) sns.Time {
 // overdue returns up to limit jobs that have waited too long, and when to check again.
 //
 // A job with an age limit is overdue at that limit. Any other job is overdue once the lane's circuit breaker has
-// blocked it for as long as its retry schedule would have lasted. Time in which the subscription was healthy, paused, denied or
-// waiting for a shared limit does not count. Nor does time before this term, for which the waits are unknown.
+// blocked it for as long as its retry schedule would have lasted. Time in which the subscription was healthy, paused,
+// denied or waiting for a shared limit does not count. Nor does time before this term, for which the waits are unknown.
 func (l *lane) overdue(v *view, o *sns.Outbox, limit int) (jobs []sns.Job, again sns.Time) {
 	again = v.now.Add(overdueEvery)
 	since, span := max(l.first, l.createdAt, l.blockedAt, o.ResumedAt()), l.policy.Retries.Span(l.timeout)
 	for j := range o.ByAge {
-		deadline := o.Expiry(j)
+		deadline, _ := l.callee.expiry(o, j)
 		if deadline == clustertime.Never {
 			start := max(j.CreatedAt, since)
 			deadline = start.WindowEnd(span + l.waits.since(start))

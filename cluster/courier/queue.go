@@ -24,8 +24,6 @@ type accountQueue[T comparable] struct {
 	items map[string]queue[T]
 }
 
-func (q *accountQueue[T]) isEmpty() bool { return len(q.turns) == 0 }
-
 func (q *accountQueue[T]) push(account string, item T) {
 	if q.items == nil {
 		q.items = map[string]queue[T]{}
@@ -36,15 +34,22 @@ func (q *accountQueue[T]) push(account string, item T) {
 	q.items[account] = append(q.items[account], item)
 }
 
-func (q *accountQueue[T]) pop() T {
-	account := q.turns.pop()
+// pop removes the next item of the first account that is eligible. The others keep their places.
+func (q *accountQueue[T]) pop(eligible func(account string) bool) (item T, ok bool) {
+	i := slices.IndexFunc(q.turns, eligible)
+	if i < 0 {
+		return item, false
+	}
+	account := q.turns[i]
+	copy(q.turns[1:], q.turns[:i])
+	q.turns.pop()
 	items := q.items[account]
-	item := items.pop()
+	item = items.pop()
 	if len(items) == 0 {
 		delete(q.items, account)
 	} else {
 		q.items[account] = items
 		q.turns.push(account)
 	}
-	return item
+	return item, true
 }

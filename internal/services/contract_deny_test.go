@@ -258,7 +258,8 @@ func alarmPaths() []deliveryPath {
 // settleTime is enough for a delivery, a redrive, or a mapping's transition and next check of its queue's policy.
 const settleTime = 3 * time.Second
 
-// denyNode is a node that enforces access policies, plus the principal that calls it. Its functions always succeed.
+// denyNode is a node that enforces access policies, plus the principal that calls it. Its functions succeed if
+// they have a URL.
 type denyNode struct {
 	*admintest.Node
 	as         httpapi.Principal
@@ -300,19 +301,32 @@ func runDenyNode(t *testing.T, name string, version uint32, test func(*denyNode)
 func (n *denyNode) withFakeFunctions(node worker.Node) worker.Node {
 	n.machine = node.Machine
 	node.CallEndpoint = func(_ context.Context, r delivery.Request) delivery.Result {
-		if r.Endpoint == throwingFunction {
+		n.lastCallee.Store(&r.Callee)
+		switch missing := r.Channel == delivery.Function && !n.hasURL(r.Callee); {
+		case missing && r.UnknownIsPermanent:
+			return delivery.Result{Class: delivery.Permanent, Cause: delivery.NotConfigured}
+		case missing:
+			return delivery.Result{Class: delivery.Retryable, Cause: delivery.NotConfigured}
+		case r.Callee.Name == throwingKey.Name:
 			return n.handler.call(r)
 		}
-		n.lastCallee.Store(&r.Callee)
 		n.lastTrace.Store(&r.TraceID)
 		n.calls.Add(1)
 		return delivery.Result{Class: delivery.Delivered, Status: http.StatusOK}
 	}
-	node.InvokeFunction = func(context.Context, delivery.Invocation) delivery.InvokeResult {
+	node.InvokeFunction = func(_ context.Context, in delivery.Invocation) delivery.InvokeResult {
+		if !n.hasURL(in.Callee) {
+			return delivery.InvokeResult{Outcome: delivery.NotReached}
+		}
 		n.calls.Add(1)
 		return delivery.InvokeResult{Outcome: delivery.Succeeded}
 	}
 	return node
+}
+
+func (n *denyNode) hasURL(c binding.Callee) bool {
+	_, ok := binding.Parse(n.machine.Settings().Delivery.Functions).Resolve(c.Query)
+	return ok
 }
 
 func (n *denyNode) set(name, value string) {

@@ -16,7 +16,6 @@ import (
 
 	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
-	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/delivery"
@@ -88,12 +87,6 @@ func putThrowingFunction(revision uint64, deadLetterARN string, config function.
 	}}
 }
 
-func (n *denyNode) apply(c raftfsm.Command) {
-	n.T.Helper()
-	outcome, err := n.Broker.Node.Do(n.T.Context(), c)
-	n.Must(nil, cmp.Or(err, outcome.Err))
-}
-
 // defineThrowing creates or updates throwingFunction.
 func (n *denyNode) defineThrowing(deadLetterARN string, config function.EventInvoke) {
 	n.T.Helper()
@@ -104,9 +97,9 @@ func (n *denyNode) defineThrowing(deadLetterARN string, config function.EventInv
 		}
 	})
 	if revision == 0 {
-		n.apply(failureRole())
+		n.commit(failureRole())
 	}
-	n.apply(putThrowingFunction(revision, deadLetterARN, config))
+	n.commit(putThrowingFunction(revision, deadLetterARN, config))
 }
 
 // subscribeThrowing subscribes throwingFunction to a topic, and returns the subscription's ARN.
@@ -184,12 +177,8 @@ func failureDestinationPaths() []deliveryPath {
 	}
 }
 
-func runHandlerTest(t *testing.T, name string, test func(*denyNode)) {
-	runDenyNode(t, name, raftfsm.StateVersion, test)
-}
-
 func TestHandlerErrorsReachTheFailureDestinations(t *testing.T) {
-	runHandlerTest(t, "subscription", func(n *denyNode) {
+	runDenyNode(t, "subscription", raftfsm.StateVersion, func(n *denyNode) {
 		subscription := n.subscribeThrowing(sourceTopic, spareQueue)
 		n.defineThrowing(spareQueue, function.EventInvoke{OnFailure: guardedQueue})
 		id := n.publishToSource()
@@ -217,7 +206,7 @@ func TestHandlerErrorsReachTheFailureDestinations(t *testing.T) {
 			n.T.Errorf("got %s with %v, want the event with %s", *letter.Body, attributes, want)
 		}
 	})
-	runHandlerTest(t, "rule whose maximum age ends before the last retry", func(n *denyNode) {
+	runDenyNode(t, "rule whose maximum age ends before the last retry", raftfsm.StateVersion, func(n *denyNode) {
 		n.set("lambda", "throws=http://127.0.0.1/throws")
 		n.defineThrowing("", function.EventInvoke{OnFailure: guardedTopic})
 		c := n.client()
@@ -229,7 +218,7 @@ func TestHandlerErrorsReachTheFailureDestinations(t *testing.T) {
 		n.expectAccounted(2, 0, 0)
 		expectParts(n.T, *c.wantOne("sink").Body, guardedTopic, "EventAgeExceeded", id)
 	})
-	runHandlerTest(t, "schedule", func(n *denyNode) {
+	runDenyNode(t, "schedule", raftfsm.StateVersion, func(n *denyNode) {
 		n.set("lambda", "throws=http://127.0.0.1/throws")
 		n.defineThrowing(guardedQueue, function.EventInvoke{MaxRetries: new(0)})
 		n.Must(nil, n.schedule(throwingFunction, spareQueue))
@@ -237,7 +226,7 @@ func TestHandlerErrorsReachTheFailureDestinations(t *testing.T) {
 		n.expectAccounted(max(1, n.messages(guardedQueue)), 0, 0)
 		n.expectMessages(spareQueue, 0)
 	})
-	runHandlerTest(t, "maximum age of a function that is down", func(n *denyNode) {
+	runDenyNode(t, "maximum age of a function that is down", raftfsm.StateVersion, func(n *denyNode) {
 		n.subscribeThrowing(sourceTopic, "")
 		n.defineThrowing("", function.EventInvoke{MaxAgeSeconds: new(60), OnFailure: guardedQueue})
 		n.handler.respond(unreachable)
@@ -252,17 +241,16 @@ func TestHandlerErrorsWithoutAUsableDestination(t *testing.T) {
 		return func(n *denyNode) string { return n.client().createQueue(name, attributes) }
 	}
 	for reason, destination := range map[string]func(*denyNode) string{
-		"set a RedrivePolicy":      func(*denyNode) string { return "" },
-		"does not exist":           func(*denyNode) string { return absentQueue },
-		"that the event came from": func(*denyNode) string { return sourceTopic },
-		"is FIFO":                  queue("q.fifo", map[string]string{"FifoQueue": "true"}),
-		"MaximumMessageSize":       queue("small", map[string]string{"MaximumMessageSize": "1024"}),
+		"set a RedrivePolicy": func(*denyNode) string { return "" },
+		"does not exist":      func(*denyNode) string { return absentQueue },
+		"is FIFO":             queue("q.fifo", map[string]string{"FifoQueue": "true"}),
+		"MaximumMessageSize":  queue("small", map[string]string{"MaximumMessageSize": "1024"}),
 		"role may not send": func(n *denyNode) string {
-			n.apply(iam.Update{Changes: []iam.Change{iam.AttachRolePolicy{Account: account, Role: "exec", Policy: "AWSDenyAll"}}})
+			n.commit(iam.Update{Changes: []iam.Change{iam.AttachRolePolicy{Account: account, Role: "exec", Policy: "AWSDenyAll"}}})
 			return guardedQueue
 		},
 	} {
-		runHandlerTest(t, reason, func(n *denyNode) {
+		runDenyNode(t, reason, raftfsm.StateVersion, func(n *denyNode) {
 			subscription := n.subscribeThrowing(sourceTopic, "")
 			n.defineThrowing("", function.EventInvoke{})
 			n.defineThrowing("", function.EventInvoke{MaxRetries: new(0), OnFailure: destination(n)})
@@ -284,27 +272,35 @@ func TestHandlerErrorsWithoutAUsableDestination(t *testing.T) {
 }
 
 func TestHandlerErrorsOfAFunctionThatWasNotCreated(t *testing.T) {
-	for _, version := range []uint32{5, raftfsm.StateVersion} {
-		runDenyNode(t, fmt.Sprint("version ", version), version, func(n *denyNode) {
-			subscription := n.subscribeThrowing(sourceTopic, spareQueue)
-			for range 20 {
-				n.publishToSource()
-			}
-			time.Sleep(time.Second)
-			n.Expect("GET /metrics", `breakers\w* 0\n`)
-			time.Sleep(allRetries)
-			n.expectAccounted(60, 0, 0)
-			n.expectMessages(spareQueue, 20)
-			n.redrive(subscription)
-			time.Sleep(allRetries)
-			n.expectAccounted(60, 0, 0)
-			n.expectMessages(spareQueue, 20)
-		})
-	}
+	runDenyNode(t, "", raftfsm.StateVersion, func(n *denyNode) {
+		subscription := n.subscribeThrowing(sourceTopic, spareQueue)
+		for range 20 {
+			n.publishToSource()
+		}
+		time.Sleep(time.Second)
+		n.Expect("GET /metrics", `breakers\w* 0\n`)
+		time.Sleep(allRetries)
+		n.expectAccounted(60, 0, 0)
+		n.expectMessages(spareQueue, 20)
+		n.redrive(subscription)
+		time.Sleep(allRetries)
+		n.expectAccounted(60, 0, 0)
+		n.expectMessages(spareQueue, 20)
+	})
+}
+
+func TestHandlerErrorCountsAsDeliveredBeforeVersion6(t *testing.T) {
+	runDenyNode(t, "", 5, func(n *denyNode) {
+		n.subscribeThrowing(sourceTopic, spareQueue)
+		n.publishToSource()
+		time.Sleep(allRetries)
+		n.expectAccounted(1, 0, 0)
+		n.expectMessages(spareQueue, 0)
+	})
 }
 
 func TestOtherFailuresDoNotUseUpHandlerRetries(t *testing.T) {
-	runHandlerTest(t, "subscription", func(n *denyNode) {
+	runDenyNode(t, "subscription", raftfsm.StateVersion, func(n *denyNode) {
 		n.subscribeThrowing(sourceTopic, "")
 		n.handler.respond(unreachable)
 		n.publishToSource()
@@ -322,24 +318,24 @@ func TestFunctionChangedBetweenHandlerErrors(t *testing.T) {
 		n.publishToSource()
 		time.Sleep(settleTime)
 	}
-	runHandlerTest(t, "fewer retries and another destination", func(n *denyNode) {
+	runDenyNode(t, "fewer retries and another destination", raftfsm.StateVersion, func(n *denyNode) {
 		start(n)
 		n.defineThrowing("", function.EventInvoke{MaxRetries: new(0), OnFailure: guardedQueue})
 		time.Sleep(allRetries)
 		n.expectAccounted(1, 0, 0)
 		expectParts(n.T, *n.client().wantOne("guarded").Body, `"condition":"RetriesExhausted","approximateInvokeCount":1}`)
 	})
-	runHandlerTest(t, "deleted", func(n *denyNode) {
+	runDenyNode(t, "deleted", raftfsm.StateVersion, func(n *denyNode) {
 		start(n)
-		n.apply(lambda.DeleteFunction{Key: throwingKey})
+		n.commit(lambda.DeleteFunction{Key: throwingKey})
 		time.Sleep(allRetries)
 		n.expectAccounted(3, 0, 0)
 		n.expectMessages(spareQueue, 1)
 	})
 }
 
-func TestFailedEventWaitsForAFullTopic(t *testing.T) {
-	runHandlerTest(t, "subscription", func(n *denyNode) {
+func TestFullTopicAcceptsAFailedEvent(t *testing.T) {
+	runDenyNode(t, "subscription", raftfsm.StateVersion, func(n *denyNode) {
 		n.subscribeThrowing(sourceTopic, "")
 		n.defineThrowing(guardedTopic, function.EventInvoke{MaxRetries: new(0)})
 		for range 101 { // further over the quota than accepted work may go
@@ -348,27 +344,31 @@ func TestFailedEventWaitsForAFullTopic(t *testing.T) {
 			outcome, err := n.Broker.Node.Do(n.T.Context(), sns.PublishBatch{Topic: sns.TopicKey{Account: account, Name: "guarded"}, Entries: entries}, slices.Repeat([][]byte{content}, 10)...)
 			n.Must(nil, cmp.Or(err, outcome.Err))
 		}
-		n.apply(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: account, Quotas: iam.StorageQuotas{QueueMessages: 1}}}})
+		n.commit(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: account, Quotas: iam.StorageQuotas{QueueMessages: 1}}}})
 		n.publish() // the topic notices that the queue is full
 		n.publishToSource()
-		time.Sleep(allRetries)
-		n.expectAccounted(1, 1, 0)
-		n.Must(n.SQS.PurgeQueue(n.T.Context(), &awssqs.PurgeQueueInput{QueueUrl: new("sink")}))
-		time.Sleep(allRetries)
-		n.expectAccounted(0, 0, 0)
-		n.expectMessages(guardedTopic, 1)
+		time.Sleep(settleTime)
+		n.expectAccounted(1, 0, 0)
+		n.expectMessages(guardedTopic, 1012)
 	})
 }
 
-func TestFailureTopicThatFeedsItsFunctionDoesNotLoop(t *testing.T) {
-	runHandlerTest(t, "subscription", func(n *denyNode) {
+func TestFailureMessageGoesToNoFailureTopicAgain(t *testing.T) {
+	runDenyNode(t, "cycle of two topics", raftfsm.StateVersion, func(n *denyNode) {
 		n.subscribeThrowing(sourceTopic, "")
 		n.subscribeThrowing(guardedTopic, "")
-		n.defineThrowing(guardedTopic, function.EventInvoke{MaxRetries: new(0), OnFailure: guardedTopic})
+		n.defineThrowing(sourceTopic, function.EventInvoke{MaxRetries: new(0), OnFailure: guardedTopic})
 		n.publishToSource()
-		time.Sleep(allRetries)
+		time.Sleep(settleTime)
 		n.expectAccounted(3, 0, 2)
-		n.expectMessages(guardedTopic, 2)
+		n.expectMessages(guardedTopic, 1)
+		n.expectReported("deliveries-lost", "itself a failure message")
+
+		n.defineThrowing(spareQueue, function.EventInvoke{MaxRetries: new(0), OnFailure: guardedTopic})
+		n.publishToSource()
+		time.Sleep(settleTime)
+		n.expectAccounted(2, 0, 2)
+		n.expectMessages(spareQueue, 2)
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/delivery"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/raftfsm/function"
@@ -234,6 +235,80 @@ func TestCreatingAFunctionDoesNotStopWhatPredatesFunctions(t *testing.T) {
 				n.T.Errorf("got %d older subscriptions in a snapshot, want 1", predate)
 			}
 		})
+	})
+}
+
+func TestOldInvokerOfAnotherAccountObeysTheCreatedFunction(t *testing.T) {
+	for _, arn := range []string{guardedFunction, tenantFunction} {
+		runDenyNode(t, arn, 5, func(n *denyNode) {
+			n.set("access", "open")
+			n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
+			topics := awssns.NewFromConfig(n.SDKConfig(httpapi.Principal{Account: otherAccount}))
+			topic, err := topics.CreateTopic(n.T.Context(), &awssns.CreateTopicInput{Name: new("t")})
+			n.Must(nil, err)
+			n.Must(topics.Subscribe(n.T.Context(), &awssns.SubscribeInput{TopicArn: topic.TopicArn, Protocol: new("lambda"), Endpoint: &arn}))
+			n.upgrade()
+			n.putGuarded(func(f *function.Function) { f.ReservedConcurrency = new(0) })
+			n.Must(topics.Publish(n.T.Context(), &awssns.PublishInput{TopicArn: topic.TopicArn, Message: new("m")}))
+			n.expectCalls(0)
+			n.set("access", "enforce")
+			n.expectCalls(0)
+			n.permitInvoke("Deny", "sns")
+			n.putGuarded(func(f *function.Function) { f.ReservedConcurrency = nil })
+			n.expectCalls(0)
+			n.permitInvoke("Allow", "s3")
+			n.expectCalls(1)
+		})
+	}
+}
+
+func TestUpgradeKeepsThePendingInvocationsOfADisabledRule(t *testing.T) {
+	runDenyNode(t, "", 5, func(n *denyNode) {
+		n.set("access", "open")
+		n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
+		n.set("lambda", "throws=http://127.0.0.1/throws")
+		n.handler.respond(unreachable)
+		c := &ruleClient{t: n.T, account: otherAccount, events: eventbridge.NewFromConfig(n.SDKConfig(httpapi.Principal{Account: otherAccount}))}
+		c.putRuleOn("default", "r", eventtypes.Target{Arn: new(strings.Replace(throwingFunction, account, otherAccount, 1))})
+		c.putEvent("{}")
+		n.set("access", "enforce")
+		n.upgrade()
+		time.Sleep(settleTime)
+		n.handler.respond(delivery.Result{Class: delivery.Delivered})
+		time.Sleep(time.Minute)
+		n.expectAccounted(1, 0, 0)
+	})
+}
+
+func TestTargetOutlastsACreatedFunctionWithoutAURL(t *testing.T) {
+	runDenyNode(t, "", raftfsm.StateVersion, func(n *denyNode) {
+		const live = guardedFunction + ":live"
+		n.client().putRuleOn("default", "r", eventtypes.Target{Arn: new(live), RoleArn: new(placeholderRole)})
+		n.putGuarded(nil)
+		n.client().putEvent("{}")
+		n.expectCalls(0)
+		n.expectRejected(n.functionTarget(live, placeholderRole), "function bind "+account+"/guarded:live")
+		n.expectRejected(n.schedule(live, ""), "has no URL")
+		n.set("lambda", "guarded:live=http://127.0.0.1/live")
+		time.Sleep(time.Minute)
+		n.expectCalls(1)
+	})
+}
+
+func TestMovingATargetDoesNotReleaseItsDeniedEvents(t *testing.T) {
+	runDenyNode(t, "", raftfsm.StateVersion, func(n *denyNode) {
+		n.putGuarded(nil)
+		n.Must(nil, n.functionTarget(guardedFunction, ""))
+		n.putEvent()
+		n.Must(nil, n.functionTarget(spareQueue, placeholderRole))
+		n.expectCalls(0)
+		replica{n.machine, n.T}.restored().View(func(v raftfsm.View) {
+			if from, _ := v.Topics().Invoker(v.Settings().ARNs(), targetKey(v, "source")); !from.NeedsAllow {
+				n.T.Errorf("got %+v from a snapshot, want it to need an Allow", from)
+			}
+		})
+		n.permitInvoke("Allow", "events")
+		n.expectCalls(1)
 	})
 }
 

@@ -253,8 +253,10 @@ func TestPendingInvocationsKeepTheirRoleWhenTheTargetMovesToAQueue(t *testing.T)
 		n.putEvent()
 		n.Must(nil, n.patternRule(guardedQueue, ""))
 		replica{n.machine, n.T}.restored().View(func(v raftfsm.View) {
-			if call := v.Topics().Outbox(targetKey(v, "source")).Call(1); call.Endpoint != guardedFunction || call.RoleARN != senderRole {
-				n.T.Errorf("got a call of %q as %q, want the former function and role", call.Endpoint, call.RoleARN)
+			key := targetKey(v, "source")
+			from, _ := v.Topics().Invoker(v.Settings().ARNs(), key)
+			if _, endpoint := v.Topics().Outbox(key).Endpoint(); endpoint != guardedFunction || from.RoleARN != senderRole || from.Predates {
+				n.T.Errorf("got a call of %q by %+v, want the former function and role", endpoint, from)
 			}
 		})
 	})

@@ -66,7 +66,8 @@ func (f *Function) Shared() bool { return !f.Created && !strings.Contains(f.Entr
 // for a shared function, whose ARN's account has never mattered.
 func (f *Function) Foreign() bool { return f.foreign && !f.Shared() }
 
-// Find returns the function that from invokes by an ARN. While access is enforced, that is never another account's.
+// Find returns the function that from invokes by an ARN. While access is enforced, that is another account's only for
+// a subscription or target that predates functions.
 func (d *Directory) Find(from target.Invoker, arn string) Function {
 	a, _ := arns.Parse(arn)
 	_, name, _ := strings.Cut(arn, ":function:")
@@ -74,15 +75,27 @@ func (d *Directory) Find(from target.Invoker, arn string) Function {
 	if d.Enforced() {
 		f.Account, f.Isolated, f.foreign = from.Account, from.Account != d.Settings.Account, from.Account != a.Account
 	}
-	if f.Definition = d.Created.Find(f.Key()); f.Definition != nil {
+	functions := parse(delivery.Rules(d.Settings.Delivery))
+	f.Definition = d.Created.Find(f.Key())
+	isMapping := from.SourceARN == ""
+	if f.Definition == nil && from.Predates && (!isMapping || d.Settings.Version < function.Version) {
+		f.Isolated = false // earlier releases did not stop pending deliveries when access was enforced
+	}
+	if f.Definition == nil && !f.Isolated && !isMapping {
+		// An entry without an account is the cluster's function, whose definition applies however it is reached.
+		_, f.Entry = functions.Resolve(f.Callee)
+		own := d.Created.Find(function.Key{Account: d.Settings.Account, Name: f.Key().Name})
+		if own != nil && f.Shared() && (f.HasURL() || a.Account == own.Account) {
+			f.Account, f.Definition = own.Account, own
+		}
+	}
+	if f.Definition != nil {
 		f.Created, f.Callee.Timeout = true, f.Definition.Timeout
 		if reserved := f.Definition.ReservedConcurrency; reserved != nil {
 			f.Reserved = *reserved
 		}
-	} else if from.Predates && (from.Subscription || d.Settings.Version < function.Version) {
-		f.Isolated = false // earlier releases did not stop these when access was enforced
 	}
-	f.FunctionLimits, f.Entry = parse(delivery.Rules(d.Settings.Delivery)).Resolve(f.Callee)
+	f.FunctionLimits, f.Entry = functions.Resolve(f.Callee)
 	return f
 }
 

@@ -9,7 +9,7 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// Version is the state version that introduced Change.
+// Version is the state version that introduced Change, created functions, handler errors, and targets bound to roles.
 const Version = 6
 
 // Operation is what a Change does. The values are stored.

@@ -5,11 +5,10 @@ type Sender struct {
 	ARN string // the ARN's service determines the principal, such as events.amazonaws.com
 	// HonorsDeny is true if the resource was last written at semantics.DenyVersion or later.
 	HonorsDeny bool
-	RoleARN    string // the role that the service sends as while access is enforced; empty unless the target is bound
 }
 
 // Sender returns the rule or schedule of a target.
-func (t *Target) Sender() Sender { return Sender{t.SourceARN, t.HonorsDeny, t.RoleARN} }
+func (t *Target) Sender() Sender { return Sender{t.SourceARN, t.HonorsDeny} }
 
 // Denial describes whether an explicit Deny stops a sender or an event source mapping.
 type Denial uint8

@@ -22,9 +22,6 @@ const (
 	MaxAgeSeconds = 86_400
 )
 
-// RoleVersion is the state version from which a target can be bound to a role.
-const RoleVersion = 6
-
 // The services that own internal topics, by their fsm.Service.Name.
 const (
 	Events    = "events"

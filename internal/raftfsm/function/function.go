@@ -9,6 +9,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/share"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/policy"
@@ -19,7 +20,7 @@ const (
 	// Service is the name of the service that implements Owner.
 	Service = "lambda"
 	// Version is the state version that introduced functions.
-	Version = 6
+	Version = binding.Version
 	// ResourceType is the type of a function's fsm.ResourceID.
 	ResourceType fsm.ResourceType = 8
 )

@@ -16,8 +16,6 @@ const (
 	Version = 5
 	// sourceVersion is the state version from which a Record names the rule or schedule of its last drop.
 	sourceVersion = 6
-	// handlerVersion is the state version that introduced HandlerFailed.
-	handlerVersion = 6
 	// Window is how long a Record outlives its last drop.
 	Window = time.Hour
 

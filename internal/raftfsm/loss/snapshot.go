@@ -1,6 +1,7 @@
 package loss
 
 import (
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 )
@@ -9,7 +10,7 @@ import (
 // and so needs a new state version.
 func LedgerFields(f *fields.Walk, l Ledger) Ledger {
 	for c := range l.totals {
-		if Cause(c) != HandlerFailed || f.Since(handlerVersion) {
+		if Cause(c) != HandlerFailed || f.Since(binding.Version) {
 			l.totals[c] = f.U64(l.totals[c])
 		}
 	}

@@ -3,6 +3,7 @@ package events
 import (
 	"slices"
 
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/services/eventbridge/timer"
@@ -62,7 +63,7 @@ func describe(command any) (info fsm.CommandInfo) {
 	case PutTargets:
 		info.Grows = true
 		if slices.ContainsFunc(c.Targets, func(t TargetConfig) bool { return t.RoleARN != "" }) {
-			info.Since = target.RoleVersion
+			info.Since = binding.Version
 		}
 	case TagBus:
 		info.Grows = len(c.Set) > 0

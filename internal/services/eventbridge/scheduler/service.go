@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/internal/services/eventbridge/timer"
@@ -64,7 +65,7 @@ func describe(command any) (info fsm.CommandInfo) {
 			info.Since = target.UniversalVersion
 		}
 		if c.Target.RoleARN != "" {
-			info.Since = target.RoleVersion
+			info.Since = binding.Version
 		}
 	case Fire:
 		info.Bodies, info.Since = timer.Batch(c).Bodies(), timer.Batch(c).Since()

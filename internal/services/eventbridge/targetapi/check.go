@@ -16,6 +16,8 @@ import (
 func Check(r *awsapi.Request, t target.Spec) error {
 	switch d := target.ParseDestination(t.ARN); {
 	case t.Universal.HasDeduplicationID:
+	case d.Kind == target.Function:
+		return requireURL(r, t.ARN)
 	case d.Kind == target.Queue && sqs.IsFIFO(d.Name):
 		return requireDeduplication(r, sqs.GetQueueAttributes{Queue: queueKey(d)},
 			invalid("A FIFO queue as a target requires content-based deduplication. Set ContentBasedDeduplication on %s.", d.Name))
@@ -24,6 +26,16 @@ func Check(r *awsapi.Request, t target.Spec) error {
 			invalid("A FIFO topic requires MessageDeduplicationId in Target.Input, or ContentBasedDeduplication on %s.", d.Name))
 	}
 	return nil
+}
+
+// requireURL rejects a created function that no entry of the lambda setting serves.
+func requireURL(r *awsapi.Request, arn string) error {
+	f, err := awsapi.FindFunction(r, arn)
+	if err == nil && f.Created && !f.HasURL() {
+		return invalid("The function %s has no URL, and a qualifier other than $LATEST needs its own. "+
+			"Remove the qualifier, or ask an operator to run: holdfast function bind %s/%s URL", f.Name, f.Account, f.Name)
+	}
+	return err
 }
 
 func queueKey(d target.Destination) sqs.QueueKey {

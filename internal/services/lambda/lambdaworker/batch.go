@@ -30,7 +30,7 @@ func (b *batch) run(ctx, draining context.Context) {
 
 	v := b.call(ctx, draining)
 	b.releaseSlot()
-	b.poller.memory.release(b.function.Group, b.memory)
+	b.poller.memory.release(b.Account, b.function.Group, b.memory)
 
 	b.deferAll(draining, v.deferred, v.delay)
 	deleted := b.deleteAll(draining, v.processed)

@@ -136,7 +136,7 @@ func (b *batch) add(ctx context.Context, m *worker.Message) addResult {
 	if b.memory == 0 {
 		bytes += callBytes
 	}
-	if !b.event.fits(r) || !memory.tryAcquire(b.function.Group, bytes) {
+	if !b.event.fits(r) || !memory.tryAcquire(b.Account, b.function.Group, bytes) {
 		return doesNotFit
 	}
 	b.memory += bytes

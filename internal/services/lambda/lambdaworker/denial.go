@@ -2,14 +2,13 @@ package lambdaworker
 
 import (
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
@@ -38,7 +37,7 @@ func writerDenial(r raftfsm.View, m *lambda.Mapping, now sqs.Time) target.Denial
 		return target.NotDenied
 	}
 	settings := r.Settings()
-	q := policy.Query{Caller: principal(m, r.Identities(), settings.Partition), Resource: queue.Parsed(), Facts: facts(settings.Region, now)}
+	q := policy.Query{Caller: principal(m, r.Identities(), settings.Partition), Resource: queue.Parsed(), Facts: writerFacts{servicerole.Facts{Region: settings.Region, Now: now}}}
 	for _, q.Action = range lambda.QueueActions {
 		if v := policy.Decide(q); v.Reason == policy.ResourceDeny || v.OverLimit {
 			return target.DenialOf(settings.Access == raftfsm.PoliciesEnforce, m.Writer.ARN != "", queue.PolicyPredatesDeny)
@@ -63,15 +62,14 @@ func principal(m *lambda.Mapping, identities *iam.State, partition arns.Partitio
 	return &writer
 }
 
-// facts returns the condition keys of a mapping's receive, which is in-process: secure, and without aws:SourceIp.
-func facts(region string, now sqs.Time) policy.Context {
-	at := time.UnixMilli(int64(now)).UTC()
-	return policy.Context{
-		{Key: "aws:SecureTransport", Value: "true"},
-		{Key: "aws:RequestedRegion", Value: region},
-		{Key: "aws:CurrentTime", Value: at.Format(time.RFC3339)},
-		{Key: "aws:EpochTime", Value: strconv.FormatInt(at.Unix(), 10)},
+// writerFacts lacks the issue time of a session, because no role is assumed.
+type writerFacts struct{ servicerole.Facts }
+
+func (f writerFacts) Values(key string) []string {
+	if key == "aws:tokenissuetime" {
+		return nil
 	}
+	return f.Facts.Values(key)
 }
 
 // isDenied reports whether the mapping is currently denied access to its queue.

@@ -150,7 +150,7 @@ func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
 // function immediately. An idle mapping holds neither.
 func (d *dispatcher) startBatch(ctx context.Context) {
 	node, m := &d.poller.node, d.state
-	if !d.poller.memory.await(ctx, d.function.Group) {
+	if !d.poller.memory.await(ctx, d.Account, d.function.Group) {
 		return
 	}
 	release, err := node.FunctionSlots.Acquire(ctx, d.function.Group, d.function.Concurrency)

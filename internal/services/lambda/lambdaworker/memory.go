@@ -3,6 +3,8 @@ package lambdaworker
 import (
 	"context"
 	"sync"
+
+	"holdfast.internal/internal/pure/share"
 )
 
 const (
@@ -11,33 +13,40 @@ const (
 	readerBytes = 4 << 20
 	// callBytes is charged for the goroutines, connection and response of a call.
 	callBytes = 64 << 10
+	// accountFactor is how many times the free memory an account may hold.
+	accountFactor = 3
 )
 
 // memory is the memory budget shared by all batches. A quarter of it bounds the number of concurrent message reads,
 // because a message's size is unknown until it is read. The rest holds encoded records.
 //
 // A function may add a record only while it holds fewer bytes than are free. A hung function therefore takes about half
-// of what the others have left, and the budget is exceeded by at most one record. A batch never waits for memory: it
-// ends early instead.
+// of what the others have left, and all functions of an account about three quarters. The budget is exceeded by at most
+// one record. A batch never waits for memory: it ends early instead.
 type memory struct {
 	readers chan struct{}
 
-	mu    sync.Mutex
-	free  int
-	held  map[string]int // bytes held, keyed by delivery.FunctionLimits.Group
-	freed chan struct{}  // closed by the next release; nil if there are no waiters
+	mu        sync.Mutex
+	free      int
+	held      map[string]int // bytes held, keyed by delivery.FunctionLimits.Group
+	byAccount share.Usage
+	freed     chan struct{} // closed by the next release; nil if there are no waiters
 }
 
 func newMemory(nodeMemory int64) *memory {
 	total := int(min(nodeMemory/4, maxMemory))
-	return &memory{readers: make(chan struct{}, max(total/4/readerBytes, 1)), free: total - total/4, held: map[string]int{}}
+	return &memory{readers: make(chan struct{}, max(total/4/readerBytes, 1)), free: total - total/4, held: map[string]int{}, byAccount: share.Usage{}}
+}
+
+func (m *memory) hasRoom(account, function string) bool {
+	return m.held[function] < m.free && m.byAccount[account] < accountFactor*m.free
 }
 
 // await waits until the function may add a record, and returns false if ctx is done first.
-func (m *memory) await(ctx context.Context, function string) bool {
+func (m *memory) await(ctx context.Context, account, function string) bool {
 	for {
 		m.mu.Lock()
-		if m.held[function] < m.free {
+		if m.hasRoom(account, function) {
 			m.mu.Unlock()
 			return true
 		}
@@ -54,21 +63,23 @@ func (m *memory) await(ctx context.Context, function string) bool {
 	}
 }
 
-func (m *memory) tryAcquire(function string, bytes int) bool {
+func (m *memory) tryAcquire(account, function string, bytes int) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.held[function] >= m.free {
+	if !m.hasRoom(account, function) {
 		return false
 	}
 	m.held[function] += bytes
+	m.byAccount.Add(account, bytes)
 	m.free -= bytes
 	return true
 }
 
-func (m *memory) release(function string, bytes int) {
+func (m *memory) release(account, function string, bytes int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.free += bytes
+	m.byAccount.Add(account, -bytes)
 	if m.held[function] -= bytes; m.held[function] == 0 {
 		delete(m.held, function)
 	}

@@ -1,0 +1,71 @@
+package courier
+
+import (
+	"context"
+	"time"
+
+	"holdfast.internal/internal/raftfsm/function"
+	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/sns"
+)
+
+// maxBlockedAge is the age limit of a subscription's deliveries while its function is denied or held. It equals the
+// retry schedule of a function that is down.
+const maxBlockedAge = 23 * 24 * time.Hour
+
+// expiry returns when a pending delivery reaches an age limit, or clustertime.Never, and the verdict with which it
+// then ends. c is nil if the endpoint is not a function.
+func (c *callee) expiry(o *sns.Outbox, j sns.Job) (sns.Time, sns.Verdict) {
+	at := o.Expiry(j)
+	if c == nil {
+		return at, sns.Overdue
+	}
+	switch own := functionExpiry(c.Definition, o, j); {
+	case c.blocked != 0:
+		return min(at, own, max(j.CreatedAt, o.ResumedAt()).Add(maxBlockedAge)), c.blocked
+	case own < at:
+		return own, sns.Spent
+	}
+	return at, sns.Overdue
+}
+
+// functionExpiry is like sns.Outbox.Expiry, for the MaximumEventAgeInSeconds of a function, which may be nil.
+func functionExpiry(f *function.Function, o *sns.Outbox, j sns.Job) sns.Time {
+	if f == nil || f.EventInvoke == nil || f.EventInvoke.MaxAgeSeconds == nil {
+		return clustertime.Never
+	}
+	return max(j.CreatedAt, o.ResumedAt()).Add(time.Duration(*f.EventInvoke.MaxAgeSeconds) * time.Second)
+}
+
+// hasDestinations reports whether c, which may be nil, is a function with a failure destination.
+func (c *callee) hasDestinations() bool {
+	if c == nil || c.Definition == nil {
+		return false
+	}
+	return c.Definition.DeadLetterARN != "" || c.Definition.EventInvoke != nil && c.Definition.EventInvoke.OnFailure != ""
+}
+
+// endExpired sends the events in d.expired to their failure destinations. That takes no slot for attempts, because the
+// events may have expired while waiting for one.
+func (d *dispatcher) endExpired(ctx context.Context) {
+	for _, a := range d.expired {
+		d.workers.Go(func() {
+			d.ending.Do(a.lane.account, a.callee.Name, func() { d.sendExpired(ctx, a) })
+		})
+	}
+	d.expired = nil
+}
+
+func (d *dispatcher) sendExpired(ctx context.Context, a *attempt) {
+	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts, Verdict: a.verdict}
+	message, err := d.render(a)
+	if err != nil { // a dead-letter queue can take the event without reading it
+		d.reports <- report
+		return
+	}
+	f := failure{name: a.callee.Name, message: &message, at: d.Now(), condition: eventAgeExceeded, invocations: int(a.HandlerErrors)}
+	if ctx.Err() == nil {
+		d.end(ctx, a.failures, &f, report)
+	}
+	d.release(report)
+}
