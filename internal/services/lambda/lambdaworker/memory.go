@@ -13,18 +13,17 @@ const (
 	readerBytes = 4 << 20
 	// callBytes is charged for the goroutines, connection and response of a call.
 	callBytes = 64 << 10
-	// accountFactor is how many times the free memory an account may hold.
-	accountFactor = 3
 )
 
 // memory is the memory budget shared by all batches. A quarter of it bounds the number of concurrent message reads,
 // because a message's size is unknown until it is read. The rest holds encoded records.
 //
 // A function may add a record only while it holds fewer bytes than are free. A hung function therefore takes about half
-// of what the others have left, and all functions of an account about three quarters. The budget is exceeded by at most
-// one record. A batch never waits for memory: it ends early instead.
+// of what the others have left. The same rule for accounts keeps one with many hung functions from taking the reserve.
+// The budget is exceeded by at most one record. A batch never waits for memory: it ends early instead.
 type memory struct {
 	readers chan struct{}
+	reserve int // the last bytes, for which an account is limited like a function
 
 	mu        sync.Mutex
 	free      int
@@ -35,11 +34,15 @@ type memory struct {
 
 func newMemory(nodeMemory int64) *memory {
 	total := int(min(nodeMemory/4, maxMemory))
-	return &memory{readers: make(chan struct{}, max(total/4/readerBytes, 1)), free: total - total/4, held: map[string]int{}, byAccount: share.Usage{}}
+	records := total - total/4
+	return &memory{
+		readers: make(chan struct{}, max(total/4/readerBytes, 1)), reserve: records / 8,
+		free: records, held: map[string]int{}, byAccount: share.Usage{},
+	}
 }
 
 func (m *memory) hasRoom(account, function string) bool {
-	return m.held[function] < m.free && m.byAccount[account] < accountFactor*m.free
+	return m.held[function] < m.free && (m.free > m.reserve || m.byAccount[account] < m.free)
 }
 
 // await waits until the function may add a record, and returns false if ctx is done first.
