@@ -110,6 +110,7 @@ func overviewPage(app *kong.Application) *manPage {
 	p.text("Each command's page lists the environment variables for its flags. Flags take precedence over variables.")
 	p.item(adminclient.TokenVariable+", "+adminclient.TokenFileVariable, "A token for the admin port, or the path of a file that contains it.")
 	p.item("AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, AWS_PROFILE", "An access key or role session for the admin port, used when no token is set.")
+	p.item("AWS_ROLE_ARN, AWS_WEB_IDENTITY_TOKEN_FILE, AWS_ROLE_SESSION_NAME", "A web identity for holdfast work, used when no access key is set and the broker requires one.")
 	p.item("AWS_CA_BUNDLE", "A PEM file of additional CAs to trust for an HTTPS admin address or import endpoint.")
 	p.heading("EXIT STATUS")
 	p.item("0", "The command succeeded.")

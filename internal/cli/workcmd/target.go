@@ -17,6 +17,7 @@ import (
 	"holdfast.internal/export/importer"
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/httpapi/awsclient"
 	"holdfast.internal/internal/lib/sdkhttp"
 )
 
@@ -24,6 +25,8 @@ const (
 	defaultEndpoint = "http://127.0.0.1:4566"
 	// placeholderKey signs requests when no credentials are set. It maps to the broker's default account.
 	placeholderKey = "holdfast-work"
+
+	defaultSessionName = "holdfast-work"
 )
 
 var queueName = regexp.MustCompile(`^[\w-]+(\.fifo)?$`)
@@ -69,11 +72,20 @@ func (t target) client() (*sqs.Client, error) {
 		Transport:     adminclient.AWSCABundle().Client.Transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	return sqs.New(sqs.Options{
+	key := credentials.NewStaticCredentialsProvider(cmp.Or(id, placeholderKey), cmp.Or(secret, placeholderKey), os.Getenv("AWS_SESSION_TOKEN"))
+	options := sqs.Options{
 		BaseEndpoint: &t.endpoint,
 		Region:       cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), t.region, "us-east-1"),
-		Credentials:  credentials.NewStaticCredentialsProvider(cmp.Or(id, placeholderKey), cmp.Or(secret, placeholderKey), os.Getenv("AWS_SESSION_TOKEN")),
+		Credentials:  key,
 		HTTPClient:   sdkhttp.PlainBodies{Client: httpClient},
 		Retryer:      aws.NopRetryer{}, // package work does its own retries
-	}), nil
+	}
+	if role, file := os.Getenv("AWS_ROLE_ARN"), os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE"); id == "" && role != "" && file != "" {
+		identity := &awsclient.WebIdentity{
+			Client: options.HTTPClient, Endpoint: t.endpoint, Region: options.Region, Fallback: key.Value,
+			RoleARN: role, SessionName: cmp.Or(os.Getenv("AWS_ROLE_SESSION_NAME"), defaultSessionName), TokenFile: file,
+		}
+		options.Credentials, options.HTTPClient = identity, identity
+	}
+	return sqs.New(options), nil
 }

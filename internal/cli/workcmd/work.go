@@ -28,7 +28,7 @@ type WorkCommand struct {
 	Command []argument `arg:"" optional:"" help:"Program and arguments to run without a shell, after --."`
 
 	Exec              string        `env:"-" placeholder:"COMMAND" help:"Shell command to run for each message."`
-	Endpoint          string        `placeholder:"URL" help:"URL of the broker's API port (default: the host of a queue URL, or http://127.0.0.1:4566). Credentials, region and CA come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_CA_BUNDLE."`
+	Endpoint          string        `placeholder:"URL" help:"URL of the broker's API port (default: the host of a queue URL, or http://127.0.0.1:4566). Credentials, region and CA come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (or AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE), AWS_REGION and AWS_CA_BUNDLE."`
 	Concurrency       int           `env:"HOLDFAST_WORK_CONCURRENCY" default:"10" placeholder:"N" help:"Maximum number of commands at a time (default: ${default})."`
 	VisibilityTimeout time.Duration `env:"HOLDFAST_WORK_VISIBILITY_TIMEOUT" default:"60s" placeholder:"DURATION" help:"How long a message stays hidden if the worker crashes. It is extended while the command runs (default: ${default})."`
 	Timeout           time.Duration `env:"HOLDFAST_WORK_TIMEOUT" placeholder:"DURATION" help:"Terminate a command after this time, and retry its message (default: no limit)."`
