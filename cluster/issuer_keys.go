@@ -8,8 +8,8 @@ import (
 	"holdfast.internal/internal/cluster/oidc"
 )
 
-// IssuerKeys returns the keys with which to verify a token of an OIDC provider: its stored keys, or else those that this
-// node discovers. Other callers may wait for a discovery that this call starts, so ctx must outlive the request.
+// IssuerKeys returns the keys that an OIDC provider publishes, to verify a token. Other callers may wait for a discovery
+// that this call starts, so ctx must outlive the request.
 func (n *Node) IssuerKeys(ctx context.Context, p *iam.OIDCProvider, t *oidc.Token) ([]iam.OIDCKey, error) {
 	return n.issuerKeys.Keys(ctx, oidc.Source{Fetch: n.fetch, Elapsed: n.config.Elapsed, Logger: n.config.Logger}, p, t)
 }

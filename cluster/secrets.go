@@ -96,7 +96,7 @@ func (n *Node) warnOfSecrets(ctx context.Context) {
 		if len(n.unready()) == 0 { // an unready node's state may predate a Reseal
 			problem := n.secretsProblem()
 			if problem != "" && problem != said {
-				n.config.Logger.Warn("access key secrets need attention", "problem", problem)
+				n.config.Logger.Warn("access key secrets or session keys need attention", "problem", problem)
 			}
 			said = problem
 		}

@@ -46,7 +46,7 @@ func (s *simEventBridge) changeRole(ctx context.Context, c *simClient) {
 		[]iam.Change{iam.CreateRole{Account: simAccount, Role: simTargetRole, Trust: trust("events")}, allow("*")},
 		[]iam.Change{allow(oneOf(c.random, "*", "sqs:*", "events:*"))},
 		[]iam.Change{iam.UpdateRole{Account: simAccount, Role: simTargetRole, Trust: new(trust(oneOf(c.random, "events", "events", "lambda")))}},
-		[]iam.Change{iam.DeleteRole{Account: simAccount, Role: simTargetRole, Force: true}},
+		[]iam.Change{iam.DeleteRolePolicy{Account: simAccount, Role: simTargetRole, Policy: "send"}, iam.DeleteRole{Account: simAccount, Role: simTargetRole}},
 	)})
 	ctxtime.Sleep(ctx, time.Second)
 }

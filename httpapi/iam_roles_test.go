@@ -109,3 +109,38 @@ func TestIAMRolesNeedTheirStateVersion(t *testing.T) {
 		t.Errorf("got %s, want only policies that can be attached", got)
 	}
 }
+
+func TestNewerBuiltInPoliciesAreMissingBeforeTheUpgrade(t *testing.T) {
+	w := newWorld(t, func(c *cluster.Config, _ *httpapi.Config) { c.Seed.VersionLimit = 5 })
+	w.root.iam("GetPolicy&PolicyArn=arn:aws:iam::aws:policy/AWSDenyAll", 404)
+	w.root.iam("GetPolicy&PolicyArn=arn:aws:iam::aws:policy/AdministratorAccess", 200)
+}
+
+func TestDeclareRoleNeedsThePermissionOfEachChange(t *testing.T) {
+	w := newWorld(t)
+	policy := func(action string) string {
+		return url.QueryEscape(`{"Statement":{"Effect":"Allow","Action":"` + action + `","Resource":"*"}}`)
+	}
+	declare := func(inline, attached, rest string) string {
+		return "DeclareRole&RoleName=app&InlinePolicies.member.1.Key=" + inline + "&InlinePolicies.member.1.Value=" + policy(inline+":*") +
+			"&PolicyArns.member.1=arn:aws:iam::aws:policy/" + attached + "&Tags.member.1.Key=k&Tags.member.1.Value=" + inline + rest
+	}
+	for _, step := range [][2]string{
+		{declare("sqs", "AWSDenyAll", trustParameter), "CreateRole TagRole PutRolePolicy AttachRolePolicy"},
+		{
+			declare("sns", "AdministratorAccess", "&Description=d"+strings.Replace(trustParameter, "lambda", "events", 1)),
+			"GetRole UpdateAssumeRolePolicy UpdateRole TagRole DeleteRolePolicy PutRolePolicy DetachRolePolicy AttachRolePolicy",
+		},
+	} {
+		before, actions := w.node.Identities().Role(accountA, "app"), strings.Fields(step[1])
+		for _, denied := range actions {
+			w.delegate(`{"Effect":"Allow","NotAction":"iam:` + denied + `","Resource":"*"}`)
+			w.none.iam(step[0], 403, "iam:"+denied+" on resource: "+iamOfA+"role/app")
+		}
+		if w.node.Identities().Role(accountA, "app") != before {
+			t.Error("a denied request has changed the role")
+		}
+		w.delegate(`{"Effect":"Allow","Action":["iam:` + strings.Join(actions, `","iam:`) + `"],"Resource":"*"}`)
+		w.none.iam(step[0], 200)
+	}
+}

@@ -180,14 +180,19 @@ func TestIAMEveryActionNeedsPermissionAndStaysInItsAccount(t *testing.T) {
 	w.root.iam("CreateRole&RoleName=r"+trustParameter, 200)
 	w.change(iam.AttachPolicy{Account: accountB, User: "b", Policy: "AdministratorAccess"})
 	parameters := "&UserName=full&RoleName=r&Description=d&AssumeRolePolicyDocument=x&PolicyName=p&VersionId=v1&SetAsDefault=true&Status=Inactive&AccessKeyId=" + w.full.key.ID +
-		"&PolicyArn=" + iamOfA + "policy/p" + oddParameter
+		"&PolicyArn=" + iamOfA + "policy/p" + oddParameter +
+		"&Url=https://issuer.test&ClientID=c&ThumbprintList.member.1=t&OpenIDConnectProviderArn=" + iamOfA + "oidc-provider/issuer.test"
+	w.change(iam.CreateOIDCProvider{Account: accountA, Provider: "issuer.test"})
 	before := w.node.Identities().Revision()
 	for _, a := range iamapi.Actions {
 		w.nobody.iam(a.Name+parameters, 403, "MissingAuthenticationToken")
+		if a.Name == "DeclareRole" { // it needs the permissions of other actions, and has a test of its own
+			continue
+		}
 		w.full.iam(a.Name+parameters, 403, "<Code>AccessDenied<", "user/full is not authorized to perform: iam:"+a.Name+" on resource: ")
 		switch a.Name {
-		case "CreateUser", "CreatePolicy", "CreateRole": // skipped: these act on the caller's own account
-		case "ListUsers", "ListRoles", "ListPolicies", "ListAccountAliases", "ListVirtualMFADevices":
+		case "CreateUser", "CreatePolicy", "CreateRole", "CreateOpenIDConnectProvider": // skipped: these act on the caller's own account
+		case "ListUsers", "ListRoles", "ListPolicies", "ListOpenIDConnectProviders", "ListAccountAliases", "ListVirtualMFADevices":
 			if got := w.b.iam(a.Name, 200); strings.Contains(got.body, iamOfA) {
 				t.Errorf("%s of another account: got %s", a.Name, got.body)
 			}

@@ -19,7 +19,6 @@ import (
 	"holdfast.internal/internal/cluster/metricstore"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/httpapi/budget"
-	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/internal/httpapi/servercert"
 	"holdfast.internal/internal/lib/bufpool"
 	"holdfast.internal/internal/services/iam/identityapi"
@@ -252,9 +251,6 @@ func (s *Server) Abort() {
 func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
 	return s.api.Call(in, as)
 }
-
-// RoleSessions returns the cache of verified role sessions, which the admin port shares.
-func (s *Server) RoleSessions() *rolesession.Cache { return s.api.Sessions() }
 
 // connectionMemory is the approximate heap use of one connection, in bytes, not counting memory leases.
 const connectionMemory = 20 << 10

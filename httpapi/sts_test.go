@@ -100,7 +100,7 @@ func TestAssumeRoleNeedsTrustAndPermission(t *testing.T) {
 	w.nobody.tryAssume().expect(t, 403, "MissingAuthenticationToken")
 	w.none.tryAssume().expect(t, 403, "AccessDenied", "sts:AssumeRole on resource: "+assumableRole)
 	w.b.give(says("Allow", "sts:AssumeRole"))
-	untrusted := "because no resource-based policy allows"
+	untrusted := "its trust policy"
 	w.b.tryAssume().expect(t, 403, untrusted)
 	w.b.tryAssume("RoleArn", assumableRole+"-missing").expect(t, 403, untrusted)
 	if w.node.Identities().Role(accountA, "app").SessionKey != nil {
@@ -201,7 +201,10 @@ func TestLaggingNodeFollowsSessions(t *testing.T) {
 	next.lists(expiredToken)
 	l.ahead.Store(0)
 	next.skew = 0
-	w.change(iam.DeleteRole{Account: accountA, Role: "app", Force: true})
+	for _, name := range fullAccess {
+		w.change(iam.DetachRolePolicy{Account: accountA, Role: "app", Policy: name})
+	}
+	w.change(iam.DeleteRolePolicy{Account: accountA, Role: "app", Policy: "inline"}, iam.DeleteRole{Account: accountA, Role: "app"})
 	w.addAssumableRole()
 	w.root.assume()
 	next.lists(unknownKey)
@@ -297,4 +300,47 @@ func TestAuditOfSessions(t *testing.T) {
 	w.want(wrong.sendTo(sqsJSON, "q"), identity...)
 	w.want(w.root.tryAssume("RoleSessionName", session.token, "RoleArn", session.token), "ValidationError")
 	w.check(session.token, session.key.Secret, "essionToken", "tenant-7")
+}
+
+func TestSessionHasTheSpellingOfItsRole(t *testing.T) {
+	w := newWorld(t)
+	w.addAssumableRole()
+	w.root.tryAssume("RoleArn", strings.Replace(assumableRole, "app", "APP", 1)).expect(t, 200, "<Arn>"+ciSession+"<")
+}
+
+func TestDenialDoesNotRevealTheRolesOfAnotherAccount(t *testing.T) {
+	w := newWorld(t)
+	w.b.give(says("Allow", "sts:AssumeRole"))
+	message := func() string {
+		return w.b.tryAssume("RoleArn", strings.Replace(assumableRole, "app", "APP", 1)).expect(t, 403).textsOf("Message")
+	}
+	missing := message()
+	w.change(iam.CreateRole{Account: accountA, Role: "app", Trust: strings.Replace(trustOf("*"), "Allow", "Deny", 1)})
+	if got := message(); got != missing {
+		t.Errorf("got %q, want %q as for a missing role", got, missing)
+	}
+}
+
+func TestIAMResourceTagAppliesToAssumeRole(t *testing.T) {
+	w := newWorld(t)
+	w.addAssumableRole()
+	w.change(iam.UpdateRole{Account: accountA, Role: "app", Trust: new(trustOf("*"))})
+	w.none.give(says("Deny", "sts:AssumeRole", provided("StringEquals", "iam:ResourceTag/env", "prod")))
+	w.none.assume()
+	w.change(iam.TagRole{Account: accountA, Role: "app", Set: []iam.Tag{{Key: "env", Value: "prod"}}})
+	w.none.tryAssume().expect(t, 403, "explicit deny")
+}
+
+func TestRequestsForSessionsAreThrottledPerAccount(t *testing.T) {
+	w := newWorld(t)
+	w.addAssumableRole()
+	frozen, began := *w, time.Now()
+	frozen.url = "http://" + serveBroker(t, nil, w.node, httpapi.Config{Now: func() time.Time { return began }}).addr
+	a, b := w.none, w.b
+	a.w, b.w = &frozen, &frozen
+	for range 500 {
+		a.tryAssume().expect(t, 403)
+	}
+	a.tryAssume().expect(t, 400, "Throttling")
+	b.tryAssume().expect(t, 403)
 }

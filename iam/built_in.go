@@ -3,6 +3,8 @@ package iam
 import (
 	"slices"
 	"strings"
+
+	"holdfast.internal/internal/pure/rolespec"
 )
 
 // BuiltInAccount is the account field in the ARNs of the built-in policies, which every account can use.
@@ -22,7 +24,7 @@ var (
 			"sqs:ListDeadLetterSourceQueues", "sqs:ListQueues", "sqs:ListMessageMoveTasks", "sqs:ListQueueTags")),
 	}
 
-	// roleBuiltIn exist from rolesVersion. A policy that would be empty keeps an action of its AWS service.
+	// roleBuiltIn exist from rolespec.Version. A policy that would be empty keeps an action of its AWS service.
 	roleBuiltIn = []*Policy{
 		builtInPolicy("/service-role/AWSLambdaBasicExecutionRole", "LAMBDABASI", writeLogs),
 		builtInPolicy("/service-role/AWSLambdaSQSQueueExecutionRole", "LAMBDASQSQ",
@@ -60,7 +62,7 @@ func (s *State) Reserves(account, name string) bool {
 
 // Policy is like State.Policy, but omits the built-in policies that the state version in effect does not have.
 func (d *draft) Policy(account, name string) *Policy {
-	if p := d.State.Policy(account, name); d.at.Version >= rolesVersion || !slices.Contains(roleBuiltIn, p) {
+	if p := d.State.Policy(account, name); d.at.Version >= rolespec.Version || !slices.Contains(roleBuiltIn, p) {
 		return p
 	}
 	return nil

@@ -15,12 +15,10 @@ const (
 	maxKeys           = 2     // access keys per user
 	maxAttached       = 20    // attached policies per user or role
 	maxTags           = 50
-	maxPolicySize     = 6_144  // characters in a managed policy, excluding white space
-	maxInlineSize     = 2_048  // characters in all inline policies of a user, excluding white space
-	maxRoleInlineSize = 10_240 // the same of a role
-	maxTrustSize      = 4_096  // characters in a trust policy, excluding white space
-	minMaxSession     = 3_600  // range of the MaxSessionDuration of a role, in seconds
-	maxMaxSession     = 43_200
+	maxPolicySize     = 6_144   // characters in a managed policy, excluding white space
+	maxInlineSize     = 2_048   // characters in all inline policies of a user, excluding white space
+	maxRoleInlineSize = 10_240  // the same of a role
+	maxTrustSize      = 4_096   // characters in a trust policy, excluding white space
 	maxDocument       = 131_072 // characters in a policy document, including white space
 	maxUserName       = 64
 	maxPolicyName     = 128
@@ -38,6 +36,10 @@ const (
 	minKeyID       = 3
 	maxKeyID       = 128
 	maxSecret      = 1_024 // length of a secret in its stored form
+
+	// Apply parses the policies of a role, so their white space is limited too.
+	maxRoleInlineBytes = 64 << 10
+	maxTrustBytes      = 16 << 10
 )
 
 func overQuota(name string, limit int) *Error { return refuse(LimitExceeded, ReasonQuota, name, limit) }

@@ -39,13 +39,14 @@ func (c RequirePolicy) apply(d *draft) *Error {
 type RequireRole struct {
 	Account, Role, ID string
 	Tags              []Tag
+	Revision          uint64 // if nonzero, the role must be entirely unchanged
 }
 
 func (c RequireRole) apply(d *draft) *Error {
 	switch r := d.Role(c.Account, c.Role); {
 	case r == nil:
 		return Missing(ReasonNoSuchRole, c.Role)
-	case r.ID != c.ID || !slices.Equal(r.Tags, c.Tags):
+	case r.ID != c.ID || !slices.Equal(r.Tags, c.Tags) || c.Revision != 0 && c.Revision != r.Revision:
 		return refuse(ConcurrentModification, ReasonOtherRevision)
 	}
 	return nil

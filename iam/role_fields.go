@@ -38,7 +38,7 @@ func (c TagRole) walk(f *fields.Walk) Change {
 }
 
 func (c DeleteRole) walk(f *fields.Walk) Change {
-	return DeleteRole{f.Text(c.Account), f.Text(c.Role), f.Bool(c.Force)}
+	return DeleteRole{f.Text(c.Account), f.Text(c.Role)}
 }
 
 func (c AttachRolePolicy) walk(f *fields.Walk) Change {
@@ -58,7 +58,7 @@ func (c DeleteRolePolicy) walk(f *fields.Walk) Change {
 }
 
 func (c RequireRole) walk(f *fields.Walk) Change {
-	return RequireRole{f.Text(c.Account), f.Text(c.Role), f.Text(c.ID), fields.Slice(f, c.Tags, fields.Tag)}
+	return RequireRole{f.Text(c.Account), f.Text(c.Role), f.Text(c.ID), fields.Slice(f, c.Tags, fields.Tag), f.U64(c.Revision)}
 }
 
 func (c AddSessionKey) walk(f *fields.Walk) Change {

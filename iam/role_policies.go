@@ -2,17 +2,12 @@ package iam
 
 import (
 	"cmp"
-	"slices"
+	"strings"
 )
 
 // PoliciesOfRole is like PoliciesOf, for a role.
 func (s *State) PoliciesOfRole(r *Role) []*Policy {
 	return s.withAttached(r.Account, r.Inline, r.Attached)
-}
-
-// InlinePolicy returns the role's inline policy with the given name, or nil if there is none.
-func (r *Role) InlinePolicy(name string) *Policy {
-	return table[*Policy](r.Inline).get(rowKey{name: name})
 }
 
 // AttachRolePolicy attaches a managed policy to a role. It is idempotent.
@@ -34,12 +29,7 @@ func (c DetachRolePolicy) apply(d *draft) *Error {
 	if err != nil {
 		return err
 	}
-	i, found := slices.BinarySearchFunc(r.Attached, c.Policy, CompareNames)
-	if !found {
-		return Missing(ReasonNotAttachedToRole, c.Policy)
-	}
-	r.Attached = slices.Delete(r.Attached, i, i+1)
-	return nil
+	return detach(&r.Attached, c.Policy, ReasonNotAttachedToRole)
 }
 
 // PutRolePolicy adds or replaces an inline policy. The proposer must have validated the document by parsing it.
@@ -51,17 +41,29 @@ func (c PutRolePolicy) apply(d *draft) *Error {
 		return err
 	}
 	r.Inline = table[*Policy](r.Inline).put(&Policy{Name: c.Policy, Document: c.Document})
-	return checkRoleInlineTotal(r.Name, totalSize(r.Inline))
+	return checkRoleInlineTotal(r.Name, r.Inline...)
+}
+
+// mayLockOut reports whether the policy could be a Deny that is written to stop a role's sessions. Those are short.
+func (c PutRolePolicy) mayLockOut() bool {
+	return len(c.Document) <= maxInlineSize && strings.Contains(c.Document, `"Deny"`)
 }
 
 // CheckRoleInlineSize is like CheckInlineSize, for a role.
 func CheckRoleInlineSize(role, document string) *Error {
-	return cmp.Or(checkLength("policyDocument", document, 1, maxDocument), checkRoleInlineTotal(role, documentSize(document)))
+	return cmp.Or(checkLength("policyDocument", document, 1, maxDocument), checkRoleInlineTotal(role, &Policy{Document: document}))
 }
 
-func checkRoleInlineTotal(role string, size int) *Error {
-	if size > maxRoleInlineSize {
+func checkRoleInlineTotal(role string, policies ...*Policy) *Error {
+	bytes := 0
+	for _, p := range policies {
+		bytes += len(p.Document)
+	}
+	switch {
+	case totalSize(policies) > maxRoleInlineSize:
 		return refuse(LimitExceeded, ReasonRoleInlineTooLarge, maxRoleInlineSize, role)
+	case bytes > maxRoleInlineBytes:
+		return overQuota("InlinePolicyBytesPerRoleIncludingWhiteSpace", maxRoleInlineBytes)
 	}
 	return nil
 }
@@ -74,7 +76,7 @@ func (c DeleteRolePolicy) apply(d *draft) *Error {
 	switch {
 	case err != nil:
 		return err
-	case r.InlinePolicy(c.Policy) == nil:
+	case table[*Policy](r.Inline).get(rowKey{name: c.Policy}) == nil:
 		return Missing(ReasonNoSuchRolePolicy, c.Policy)
 	}
 	r.Inline = table[*Policy](r.Inline).remove(rowKey{name: c.Policy})

@@ -6,10 +6,8 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/rolespec"
 )
-
-// rolesVersion is the state version that introduced roles.
-const rolesVersion = 6
 
 // Role is an IAM role: a set of permissions that the principals in its trust policy can assume.
 type Role struct {
@@ -78,8 +76,8 @@ func (d *draft) copyRole(old *Role) *Role {
 }
 
 func (r *Role) check() *Error {
-	if r.MaxSessionSeconds < minMaxSession || r.MaxSessionSeconds > maxMaxSession {
-		return refuse(ValidationError, ReasonBadMaxSession, r.MaxSessionSeconds, minMaxSession, maxMaxSession)
+	if r.MaxSessionSeconds < rolespec.DefaultSession || r.MaxSessionSeconds > rolespec.MaxSession {
+		return refuse(ValidationError, ReasonBadMaxSession, r.MaxSessionSeconds, rolespec.DefaultSession, rolespec.MaxSession)
 	}
 	return cmp.Or(CheckTrustSize(r.Trust), checkLength("description", r.Description, 0, maxDescription))
 }
@@ -88,6 +86,9 @@ func (r *Role) check() *Error {
 func CheckTrustSize(document string) *Error {
 	if documentSize(document) > maxTrustSize {
 		return overQuota("ACLSizePerRole", maxTrustSize)
+	}
+	if len(document) > maxTrustBytes {
+		return overQuota("TrustPolicyBytesIncludingWhiteSpace", maxTrustBytes)
 	}
 	return checkLength("assumeRolePolicyDocument", document, 1, maxDocument)
 }
@@ -106,7 +107,7 @@ func (c CreateRole) apply(d *draft) *Error {
 	tags, err := retag(nil, c.Tags, nil)
 	r := &Role{
 		Account: c.Account, Name: c.Role, Path: cmp.Or(c.Path, "/"), Created: d.at.Now, Description: c.Description,
-		MaxSessionSeconds: cmp.Or(c.MaxSessionSeconds, minMaxSession), Trust: c.Trust, Tags: tags, Revision: d.nextRevision,
+		MaxSessionSeconds: cmp.Or(c.MaxSessionSeconds, rolespec.DefaultSession), Trust: c.Trust, Tags: tags, Revision: d.nextRevision,
 	}
 	switch err := cmp.Or(err, checkName("roleName", r.Name, maxUserName), checkPath(r.Path), r.check(), d.needAccount(r.Account)); {
 	case err != nil:
@@ -139,24 +140,20 @@ func (c UpdateRole) apply(d *draft) *Error {
 	return r.check()
 }
 
-// DeleteRole removes a role, which ends its sessions.
-type DeleteRole struct {
-	Account, Role string
-	Force         bool // delete the role even if it has policies
-}
+// DeleteRole removes a role that has no policies, which ends its sessions.
+type DeleteRole struct{ Account, Role string }
 
 func (c DeleteRole) apply(d *draft) *Error {
 	r := d.Role(c.Account, c.Role)
 	switch {
 	case r == nil:
 		return Missing(ReasonNoSuchRole, c.Role)
-	case c.Force:
 	case len(r.Inline) > 0:
 		return refuse(DeleteConflict, ReasonUserHasInline)
 	case len(r.Attached) > 0:
 		return refuse(DeleteConflict, ReasonUserHasAttached)
 	}
-	delete(d.signers, SessionKeyID(r.ID))
+	delete(d.signers, rolespec.SessionKeyID(r.ID))
 	d.roles = d.roles.remove(r.key())
 	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"holdfast.internal/internal/pure/rolespec"
 )
 
 // checkRoles checks the index of session keys, and that a role's permissions change only with its revision.
@@ -40,10 +42,13 @@ func TestRejectedChangesOfRoles(t *testing.T) {
 	}{
 		{CreateRole{Account: own, Role: "APP", Trust: "{}"}, ReasonRoleExists},
 		{CreateRole{Account: own, Role: "x", Trust: strings.Repeat("x", 4_097)}, ReasonQuota},
+		{CreateRole{Account: own, Role: "x", Trust: "{}" + strings.Repeat(" ", 16<<10)}, ReasonQuota},
+		{PutRolePolicy{own, "app", "second", "{}" + strings.Repeat(" ", 64<<10-3)}, ReasonQuota},
 		{UpdateRole{Account: own, Role: "app", MaxSessionSeconds: new(43_201)}, ReasonBadMaxSession},
 		{PutRolePolicy{own, "app", "second", strings.Repeat("x", 10_239)}, ReasonRoleInlineTooLarge},
-		{DeleteRole{own, "app", false}, ReasonUserHasInline},
-		{DeleteRole{own, "job", false}, ReasonUserHasAttached},
+		{DeleteRole{own, "app"}, ReasonUserHasInline},
+		{DeleteRole{own, "job"}, ReasonUserHasAttached},
+		{RequireRole{own, "app", s.Role(own, "app").ID, nil, s.Revision() - 1}, ReasonOtherRevision},
 		{DeletePolicy{own, "read"}, ReasonPolicyAttached},
 		{DeleteAccount{other}, ReasonAccountHasIdentities},
 		{CreatePolicy{Account: own, Policy: "AWSDenyAll", Document: "{}"}, ReasonPolicyExists},
@@ -58,7 +63,7 @@ func TestRejectedChangesOfRoles(t *testing.T) {
 
 func TestNewerBuiltInPoliciesDoNotChangeOlderAccounts(t *testing.T) {
 	before := moment
-	before.Version = rolesVersion - 1
+	before.Version = rolespec.Version - 1
 	if _, _, err := example(t).Apply(before, Update{Changes: []Change{AttachPolicy{own, "ann", "AWSDenyAll"}}}); err == nil || err.Reason != ReasonNoSuchPolicy {
 		t.Errorf("got %v for a policy that the state version lacks", err)
 	}
@@ -75,10 +80,26 @@ func TestTheFirstSessionKeyStaysUntilItIsRevoked(t *testing.T) {
 	if keys := slices.Collect(s.Keys()); len(keys) != 1 || keys[0].Secret != sealed || s.MasterKey() != "old" {
 		t.Errorf("got %d keys under %q, want only the first", len(keys), s.MasterKey())
 	}
-	if s = applied(t, s, RevokeSessions{own, "app"}); s.Signer(SessionKeyID(id)) != nil || s.HasSecrets() {
+	if s = applied(t, s, RevokeSessions{own, "app"}); s.Signer(rolespec.SessionKeyID(id)) != nil || s.HasSecrets() {
 		t.Error("the session key remains")
 	}
 	if s.RoleByARN("arn:aws:iam::"+own+":role/app") != nil {
 		t.Error("an ARN with another path names the role")
+	}
+}
+
+func TestInlinePoliciesOfRolesAreGrowthExceptForAShortDeny(t *testing.T) {
+	const deny = `{"Statement":{"Effect":"Deny","Action":"*","Resource":"*"}}`
+	for document, want := range map[string]string{deny: "", strings.Replace(deny, "Deny", "Allow", 1): own, deny + strings.Repeat(" ", 2_048): own} {
+		if u := (Update{Changes: []Change{PutRolePolicy{own, "app", "p", document}}}); u.Defines() != want || u.Grows() != (want != "") {
+			t.Errorf("%.80q: got %q and %t, want %q", document, u.Defines(), u.Grows(), want)
+		}
+	}
+}
+
+func TestProviderCountsAsACallerOnlyWithARoleInItsAccount(t *testing.T) {
+	s := applied(t, New(), CreateAccount{ID: other}, CreateOIDCProvider{Account: own, Provider: "issuer.test"}, CreateRole{Account: other, Role: "app", Trust: "{}"})
+	if s.HasCallers() || !applied(t, s, CreateRole{Account: own, Role: "app", Trust: "{}"}).HasCallers() {
+		t.Errorf("got %t before the account has a role, and want true only afterwards", s.HasCallers())
 	}
 }

@@ -1,7 +1,6 @@
 package iam
 
-// SessionKeyID returns the ID of the session key of the role with the given ID. No access key can have it.
-func SessionKeyID(roleID string) string { return "role/" + roleID }
+import "holdfast.internal/internal/pure/rolespec"
 
 // Signer returns the role whose session key has the given ID, or nil if there is no such key.
 func (s *State) Signer(keyID string) *Role { return s.signers[keyID] }
@@ -23,7 +22,7 @@ func (c AddSessionKey) apply(d *draft) *Error {
 		return refuse(ConcurrentModification, ReasonOtherMasterKey)
 	}
 	r, _ := d.editRole(c.Account, c.Role)
-	r.SessionKey = &Key{ID: SessionKeyID(r.ID), Secret: c.Secret, Active: true, Created: d.at.Now}
+	r.SessionKey = &Key{ID: rolespec.SessionKeyID(r.ID), Secret: c.Secret, Active: true, Created: d.at.Now}
 	d.signers[r.SessionKey.ID], d.masterKey = r, c.Secret.MasterKey
 	return checkLength("secret", c.Secret.Data, 1, maxSecret)
 }
@@ -37,6 +36,6 @@ func (c RevokeSessions) apply(d *draft) *Error {
 		return err
 	}
 	r.SessionKey = nil
-	delete(d.signers, SessionKeyID(r.ID))
+	delete(d.signers, rolespec.SessionKeyID(r.ID))
 	return nil
 }

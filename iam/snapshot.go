@@ -1,6 +1,7 @@
 package iam
 
 import (
+	"holdfast.internal/internal/pure/rolespec"
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/pure/fields"
 )
@@ -16,7 +17,7 @@ func StateFields(f *fields.Walk, from *State) *State {
 	if f.Since(deletionsVersion) {
 		s.deletions = fields.Ascending(f, s.deletions, compareRows, deletionFields)
 	}
-	if f.Since(rolesVersion) {
+	if f.Since(rolespec.Version) {
 		s.roles = fields.Ascending(f, s.roles, compareRows, shared(roleFields))
 		s.providers = fields.Ascending(f, s.providers, compareRows, shared(providerFields))
 	}
@@ -44,7 +45,7 @@ func (s *State) index(f *fields.Walk) {
 	for _, r := range s.roles {
 		s.checkReferences(f, r.Account, r.Attached)
 		if k := r.SessionKey; k != nil {
-			f.Check(k.ID == SessionKeyID(r.ID) && s.signers[k.ID] == nil, "session key of another role")
+			f.Check(k.ID == rolespec.SessionKeyID(r.ID) && s.signers[k.ID] == nil, "session key of another role")
 			f.Check(s.takes(k.Secret), "secrets under two master keys")
 			s.signers[k.ID], s.masterKey = r, k.Secret.MasterKey
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"holdfast.internal/internal/pure/rolespec"
 	"holdfast.internal/pure/fields"
 )
 
@@ -37,21 +38,21 @@ var changeKinds = [...]changeKind{
 	kindOf[RequireUser](23),
 	kindOf[RequirePolicy](24),
 	kindOf[SetStorageQuotas](25).since(storageQuotaVersion),
-	kindOf[CreateRole](26).since(rolesVersion),
-	kindOf[UpdateRole](27).since(rolesVersion),
-	kindOf[TagRole](28).since(rolesVersion),
-	kindOf[DeleteRole](29).since(rolesVersion),
-	kindOf[AttachRolePolicy](30).since(rolesVersion),
-	kindOf[DetachRolePolicy](31).since(rolesVersion),
-	kindOf[PutRolePolicy](32).since(rolesVersion),
-	kindOf[DeleteRolePolicy](33).since(rolesVersion),
-	kindOf[RequireRole](34).since(rolesVersion),
-	kindOf[AddSessionKey](35).since(rolesVersion),
-	kindOf[RevokeSessions](36).since(rolesVersion),
-	kindOf[CreateOIDCProvider](40).since(rolesVersion),
-	kindOf[UpdateOIDCProvider](41).since(rolesVersion),
-	kindOf[DeleteOIDCProvider](42).since(rolesVersion),
-	kindOf[RequireOIDCProvider](43).since(rolesVersion),
+	kindOf[CreateRole](26).since(rolespec.Version),
+	kindOf[UpdateRole](27).since(rolespec.Version),
+	kindOf[TagRole](28).since(rolespec.Version),
+	kindOf[DeleteRole](29).since(rolespec.Version),
+	kindOf[AttachRolePolicy](30).since(rolespec.Version),
+	kindOf[DetachRolePolicy](31).since(rolespec.Version),
+	kindOf[PutRolePolicy](32).since(rolespec.Version),
+	kindOf[DeleteRolePolicy](33).since(rolespec.Version),
+	kindOf[RequireRole](34).since(rolespec.Version),
+	kindOf[AddSessionKey](35).since(rolespec.Version),
+	kindOf[RevokeSessions](36).since(rolespec.Version),
+	kindOf[CreateOIDCProvider](37).since(rolespec.Version),
+	kindOf[UpdateOIDCProvider](38).since(rolespec.Version),
+	kindOf[DeleteOIDCProvider](39).since(rolespec.Version),
+	kindOf[RequireOIDCProvider](40).since(rolespec.Version),
 }
 
 type changeKind struct {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/internal/pure/rolespec"
 	"holdfast.internal/pure/fields"
 )
 
@@ -20,7 +21,7 @@ const (
 )
 
 var (
-	moment = Moment{Now: 1_000, Version: rolesVersion, DefaultAccount: own}
+	moment = Moment{Now: 1_000, Version: rolespec.Version, DefaultAccount: own}
 	sealed = Secret{MasterKey: "old", Data: "hidden"}
 )
 
@@ -188,19 +189,19 @@ func randomChange(r *rand.Rand, s *State) Change {
 		CreateRole{account, user, "", text, 0, text, tags},
 		UpdateRole{account, user, nil, &text, nil},
 		TagRole{account, user, tags, []string{"a"}},
-		DeleteRole{account, user, r.IntN(4) == 0},
+		DeleteRole{account, user},
 		AttachRolePolicy{account, user, policy},
 		DetachRolePolicy{account, user, policy},
 		PutRolePolicy{account, user, policy, text},
 		DeleteRolePolicy{account, user, policy},
-		RequireRole{account, user, roleID, tags},
+		RequireRole{account, user, roleID, tags, uint64(r.IntN(2)) * s.Revision()},
 		AddSessionKey{account, user, roleID, secret},
 		RevokeSessions{account, user},
 		CreateOIDCProvider{account, user, []string{text, key}, nil, tags},
 		UpdateOIDCProvider{account, user, text, key, tags, []string{"a"}, &[]string{strings.Repeat(text, 40)}, &[]OIDCKey{{key, text, user}}},
 		DeleteOIDCProvider{account, user},
 		RequireOIDCProvider{account, user, tags},
-		Reseal{[]KeySecret{{SessionKeyID(roleID), secret}}},
+		Reseal{[]KeySecret{{rolespec.SessionKeyID(roleID), secret}}},
 	}
 	return changes[r.IntN(len(changes))]
 }

@@ -58,8 +58,8 @@ func tagsMemory(tags []Tag) (n int) {
 	return n
 }
 
-// Defines returns the account of the first user, role, managed policy or OIDC provider that u creates. It returns ""
-// if u creates none, or if u.Grows is false.
+// Defines returns the account of the first user, role, managed policy, inline policy of a role or OIDC provider that u
+// creates. It returns "" if u creates none, or if u.Grows is false.
 func (u Update) Defines() string {
 	if !u.Grows() {
 		return ""
@@ -69,6 +69,8 @@ func (u Update) Defines() string {
 		case CreateUser:
 			return c.Account
 		case CreateRole:
+			return c.Account
+		case PutRolePolicy:
 			return c.Account
 		case CreatePolicy:
 			return c.Account
@@ -88,7 +90,9 @@ func (u Update) Grows() bool {
 		case DeleteAccount, DeleteUser, DeleteKey, DeleteToken, DeletePolicy, DeleteUserPolicy, DetachPolicy,
 			DeleteRole, DeleteRolePolicy, DetachRolePolicy, RevokeSessions, DeleteOIDCProvider:
 			return false
-		case PutUserPolicy, AttachPolicy, PutRolePolicy, AttachRolePolicy: // not growth: a Deny policy is a common way to lock someone out
+		case PutUserPolicy, AttachPolicy, AttachRolePolicy: // not growth: a Deny policy is a common way to lock someone out
+		case PutRolePolicy:
+			adds = adds || !c.mayLockOut()
 		case AddSessionKey: // not growth: consumers need credentials to end the backpressure
 		case SetKeyActive:
 			if !c.Active {

@@ -57,11 +57,15 @@ func (c DetachPolicy) apply(d *draft) *Error {
 	if err != nil {
 		return err
 	}
-	i, found := slices.BinarySearchFunc(u.Attached, c.Policy, CompareNames)
+	return detach(&u.Attached, c.Policy, ReasonNotAttached)
+}
+
+func detach(attached *[]string, name string, notAttached Reason) *Error {
+	i, found := slices.BinarySearchFunc(*attached, name, CompareNames)
 	if !found {
-		return Missing(ReasonNotAttached, c.Policy)
+		return Missing(notAttached, name)
 	}
-	u.Attached = slices.Delete(u.Attached, i, i+1)
+	*attached = slices.Delete(*attached, i, i+1)
 	return nil
 }
 

@@ -42,8 +42,10 @@ func (s *State) Users(account string) []*User { return s.users.of(account) }
 func (s *State) HasUsers() bool { return len(s.users) > 0 }
 
 // HasCallers reports whether anyone could authenticate without the root key: a user, or a web identity that assumes a
-// role. Roles alone do not count, because assuming one takes other credentials.
-func (s *State) HasCallers() bool { return s.HasUsers() || len(s.providers) > 0 && len(s.roles) > 0 }
+// role of its provider's account. Roles alone do not count, because assuming one takes other credentials.
+func (s *State) HasCallers() bool {
+	return s.HasUsers() || slices.ContainsFunc(s.providers, func(p *OIDCProvider) bool { return len(s.Roles(p.Account)) > 0 })
+}
 
 // editUser replaces a user with a copy that has the next Revision, and returns the copy for the caller to modify.
 func (d *draft) editUser(account, name string) (*User, *Error) {

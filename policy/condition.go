@@ -163,7 +163,11 @@ func (c *Condition) holds(r *Request, variables bool) (holds, known bool) {
 	fits := func(text string) bool {
 		return slices.ContainsFunc(values, func(v string) bool { return r.compare(c.test, text, v) }) != c.negated
 	}
-	if c.of == forAllValues || c.of == oneValue && c.negated {
+	of := c.of
+	if r.grouped && unicode15.EqualFold(c.Key, "aws:SourceArn") { // for one source, a set operator makes no difference
+		of = oneValue
+	}
+	if of == forAllValues || of == oneValue && c.negated {
 		return !slices.ContainsFunc(given, func(text string) bool { return !fits(text) }), true
 	}
 	return slices.ContainsFunc(given, fits), true

@@ -41,6 +41,8 @@ const (
 	epochTime   = "aws:EpochTime"
 	viaService  = "aws:ViaAWSService"
 	resourceTag = "aws:ResourceTag/"
+
+	iamResourceTag = "iam:ResourceTag/" // the same as resourceTag, for the resources of IAM
 )
 
 // Delivery is a message that a topic or a rule sends to a queue.
@@ -103,6 +105,11 @@ func (d *Document) decideDelivery(r *Request, from source, tags []sqs.Tag, now i
 		{"aws:PrincipalServiceName", from.service},
 		{"aws:SecureTransport", "true"}, // deliveries are internal to the broker
 	}
+	// In a trust policy, AWS supplies a schedule's group, but policies that name the schedule are common.
+	if prefix, groupAndName, ok := strings.Cut(from.arn, ":schedule/"); ok && r.Action == assumeRole {
+		group, _, _ := strings.Cut(groupAndName, "/")
+		r.Context, r.grouped = append(r.Context, ContextValue{"aws:SourceArn", prefix + ":schedule-group/" + group}), true
+	}
 	if d.timed {
 		at := time.UnixMilli(now).UTC()
 		r.Context = append(r.Context,
@@ -136,7 +143,7 @@ func (r *Resource) DecideService(action, sourceARN string, now sqs.Time) (decisi
 
 func (r *Resource) decideService(action, sourceARN string, now sqs.Time, onlyDeny bool) (decision Decision, steps int) {
 	var tags []sqs.Tag
-	if r.Policy.tagged {
+	if r.Policy.tagged || action == assumeRole { // tagged does not cover iamResourceTag
 		for _, t := range r.Tags {
 			tags = append(tags, sqs.Tag(t))
 		}
@@ -175,8 +182,10 @@ func isDeliveryKey(key string) bool {
 	return isResourceTag(key) || appendDeliveryKeys(nil, SNS, "", nil).Values(key) != nil
 }
 
-func isResourceTag(key string) bool {
-	return len(key) >= len(resourceTag) && unicode15.EqualFold(key[:len(resourceTag)], resourceTag)
+func isResourceTag(key string) bool { return hasPrefixFold(key, resourceTag) }
+
+func hasPrefixFold(text, prefix string) bool {
+	return len(text) >= len(prefix) && unicode15.EqualFold(text[:len(prefix)], prefix)
 }
 
 // DependsOnTime reports whether the decision for a request may change over time. It is false for a nil document.

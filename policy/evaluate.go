@@ -45,6 +45,7 @@ type Request struct {
 	regional bool // Principal is a service that also matches its aliases; see isAlias
 	legacy   bool // the document being evaluated is a legacy policy
 	onlyDeny bool // Allow statements are skipped
+	grouped  bool // aws:SourceArn has two values, which name one source: a schedule and its group
 	budget   budget
 	work     int   // cost estimate so far; see AllowsSend
 	facts    Facts // if not nil, used instead of Context
@@ -60,10 +61,18 @@ func (r *Request) values(key string) (values []string) {
 	default:
 		values = r.Context.Values(key)
 	}
+	if len(values) == 0 && hasPrefixFold(key, iamResourceTag) && isIAMResource(r.Resource) {
+		return r.values(resourceTag + key[len(iamResourceTag):])
+	}
 	if !r.budget.admit(values) {
 		return nil
 	}
 	return values
+}
+
+func isIAMResource(arn string) bool {
+	a, _ := arns.Parse(arn)
+	return a.Service == "iam"
 }
 
 // Evaluate decides a request using only this document. It returns Deny if evaluation exceeds the step limit.

@@ -60,7 +60,7 @@ func UserIn(partition arns.Partition, state *iam.State, u *iam.User) *Identity {
 func RoleIn(partition arns.Partition, state *iam.State, r *iam.Role) *Identity {
 	return &Identity{
 		Account: r.Account, ARN: r.ARNIn(partition), ID: r.ID, Tags: Tags(r.Tags), Policies: parseAll(state.PoliciesOfRole(r)),
-		Session: "arn:" + partition.String() + ":sts::" + r.Account + ":assumed-role/" + r.Name + "/",
+		Session: partition.Session(r.Account, r.Name, ""),
 	}
 }
 

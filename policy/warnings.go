@@ -59,7 +59,7 @@ func (d *Document) invalidValuesOf(c Condition) (invalid []string) {
 // Warnings lists the elements of a policy that cannot match as intended. In a Deny, such mistakes would go unnoticed.
 func (d *Document) Warnings() []string {
 	return d.check((*Document).invalidValues, (*Document).unknownNames, (*Document).brokenVariables,
-		(*Document).misspelledServices, (*Document).wrongOperators)
+		(*Document).misspelledServices, (*Document).wrongOperators, (*Document).misplacedClaims)
 }
 
 // check runs each check on each statement, and prefixes each warning with the statement's number.

@@ -62,6 +62,28 @@ func isClaim(key, provider, claim string) bool {
 	return unicode15.EqualFold(key, name+":"+claim) || unicode15.EqualFold(key, name+"/:"+claim)
 }
 
+// misplacedClaims warns about PROVIDER:sub and PROVIDER:aud in a statement that cannot be about a token. Sessions lack
+// these keys, because any account can store its own keys for any issuer, and so sign any subject.
+func (*Document) misplacedClaims(s *Statement) (found []string) {
+	var keys []string
+	for _, c := range s.Conditions {
+		keys = append(keys, c.Key)
+	}
+	for _, text := range s.texts() {
+		for _, v := range variablesIn(text) {
+			keys = append(keys, v.key)
+		}
+	}
+	for _, key := range keys {
+		lower := unicode15.ToLower(key)
+		if (strings.HasSuffix(lower, ":sub") || strings.HasSuffix(lower, ":aud")) && !strings.Contains(lower, "tag/") &&
+			(len(s.Resources) > 0 || !s.coversAction(&Request{Action: assumeRoleWithWebIdentity})) {
+			found = append(found, "the condition key "+quote(key)+" exists only in a trust policy, for "+assumeRoleWithWebIdentity+"; name the role instead")
+		}
+	}
+	return found
+}
+
 // ProvidersOfAnySubject returns the Federated principals that a trust policy admits without limiting the subject.
 func (d *Document) ProvidersOfAnySubject() (providers []string) {
 	statements := slices.DeleteFunc(slices.Clone(d.statements()), func(s Statement) bool {

@@ -42,3 +42,20 @@ func TestWhichWebIdentitiesARoleAdmits(t *testing.T) {
 		}
 	}
 }
+
+func TestClaimOutsideATrustPolicyIsReported(t *testing.T) {
+	const condition = `"Condition":{"StringEquals":{"issuer.test:sub":"x"}}`
+	for statement, want := range map[string]int{
+		`"Action":"sqs:SendMessage","Principal":"*",` + condition:                               1,
+		`"Action":"*","Principal":"*","Resource":"*",` + condition:                              1,
+		`"Action":"*","Principal":"*","Resource":"arn:aws:sqs:*:*:${issuer.test:aud}"`:          1,
+		`"Action":"sts:AssumeRole","Principal":"*",` + condition:                                1,
+		`"Action":"sts:AssumeRoleWithWebIdentity","Principal":"*",` + condition:                 0,
+		`"Action":"sqs:*","Principal":"*","Condition":{"Null":{"aws:PrincipalTag/a:sub":true}}`: 0,
+	} {
+		d, err := Parse(`{"Version":"2012-10-17","Statement":{"Effect":"Deny",` + statement + `}}`)
+		if got := d.Warnings(); err != nil || len(got) != want {
+			t.Errorf("%s: got %q, %v; want %d warnings", statement, got, err, want)
+		}
+	}
+}

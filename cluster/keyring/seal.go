@@ -15,7 +15,7 @@ var ErrNoMasterKey = errors.New("this node has no master key: start it with --ma
 // is enough for 80,000 access keys in AWS's format.
 const maxResealSize = 8 << 20
 
-var errTooManyKeys = errors.New("there are more access keys than fit in one log entry")
+var errTooManyKeys = errors.New("there are more access keys and session keys than fit in one log entry")
 
 // Check returns a *MissingError, which may be wrapped, if r cannot decrypt the secrets in s.
 func (r *Ring) Check(s *iam.State) error {
@@ -49,7 +49,7 @@ func (r *Ring) InUse(s *iam.State) string {
 	return r.Newest()
 }
 
-// Seal encrypts the secret of a new access key with the master key that s uses. Any error is a *MissingError.
+// Seal encrypts the secret of a new access key or session key with the master key that s uses. Any error is a *MissingError.
 func (r *Ring) Seal(s *iam.State, id, secret string) (iam.Secret, error) {
 	return r.sealUnder(r.InUse(s), id, secret)
 }
@@ -65,7 +65,7 @@ func (r *Ring) sealUnder(fingerprint, id, secret string) (iam.Secret, error) {
 	return iam.Secret{MasterKey: fingerprint, Data: string(aead.Seal(nil, nil, []byte(secret), []byte(id)))}, nil
 }
 
-// Open decrypts the secret of an access key. An error is either a *MissingError or indicates corruption.
+// Open decrypts the secret of an access key or session key. An error is either a *MissingError or indicates corruption.
 func (r *Ring) Open(key *iam.Key) (string, error) {
 	if key.Secret.MasterKey == "" {
 		return key.Secret.Data, nil
@@ -76,7 +76,7 @@ func (r *Ring) Open(key *iam.Key) (string, error) {
 	}
 	secret, err := aead.Open(nil, nil, []byte(key.Secret.Data), []byte(key.ID))
 	if err != nil {
-		return "", fmt.Errorf("decrypt secret of access key %s: %w", key.ID, err)
+		return "", fmt.Errorf("decrypt secret of key %s: %w", key.ID, err)
 	}
 	return string(secret), nil
 }

@@ -83,7 +83,7 @@ func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {
 		Deliveries: []StoppedDelivery{}, Accounts: append([]string{}, found.Accounts...), Policies: []string{},
 		Disabled: found.Disabled,
 	}
-	if !effects.Enforced && !found.HasUsers && s.RootKey.ID == "" {
+	if !effects.Enforced && !s.Node.Identities().HasCallers() && s.RootKey.ID == "" {
 		effects.Obstacles = append(effects.Obstacles, "there is no root key and no user, so every request would be rejected: start the nodes with --root-access-key, or run holdfast user add NAME")
 	}
 	for _, t := range found.Targets {

@@ -29,12 +29,16 @@ type StoredPolicy struct {
 
 func (s *server) newPolicy(state *iam.State, account string, p *iam.Policy) Policy {
 	described := Policy{Name: p.Name, ARN: p.ARNIn(s.partition()), Version: p.Version, Document: json.RawMessage(p.Document)}
+	for _, user := range state.Users(account) {
+		if slices.Contains(user.Attached, p.Name) {
+			described.Users++
+		}
+	}
 	for _, role := range state.Roles(account) {
 		if slices.Contains(role.Attached, p.Name) {
 			described.Roles++
 		}
 	}
-	described.Users = state.Attachments(account, p) - described.Roles
 	return described
 }
 
@@ -47,7 +51,7 @@ func (s *server) getPolicies(r *http.Request, state *iam.State) (any, error) {
 func (s *server) getPolicy(r *http.Request, state *iam.State) (any, error) {
 	account, name := r.PathValue("account"), r.PathValue("policy")
 	p := state.Policy(account, name)
-	if p == nil {
+	if p == nil || p.Account == iam.BuiltInAccount && !slices.Contains(state.BuiltInFor(account, s.Node.Settings().Version), p) {
 		return nil, iam.Missing(iam.ReasonNoSuchPolicy, name)
 	}
 	return s.newPolicy(state, account, p), nil

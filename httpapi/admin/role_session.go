@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"time"
 
-	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/internal/lib/ctxtime"
@@ -20,14 +19,6 @@ var (
 	errInvalidSession = refusef(http.StatusUnauthorized, "the access key is unknown, its session token is invalid, or the role's sessions were revoked: assume the role again")
 	errExpiredSession = refusef(http.StatusUnauthorized, "the role session has expired: assume the role again")
 )
-
-// sessionCacheOf returns the API port's cache of role sessions, or a new one for another implementation of API.
-func sessionCacheOf(api API) *rolesession.Cache {
-	if port, ok := api.(*httpapi.Server); ok && port != nil {
-		return port.RoleSessions()
-	}
-	return new(rolesession.Cache)
-}
 
 // sessionToken returns the token in a request's header or presigned URL.
 func sessionToken(r *http.Request) string {

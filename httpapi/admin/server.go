@@ -119,7 +119,7 @@ type server struct {
 	survey survey
 
 	users        verdicts.Callers
-	roleSessions *rolesession.Cache
+	roleSessions rolesession.Cache
 
 	codePrefix string // random prefix that identifies the sign-in codes issued by this process
 	codes      signInCodes
@@ -145,7 +145,7 @@ func New(config Config) *Port {
 	if config.History == nil {
 		config.History = history.NewRecorder(config.Node)
 	}
-	s := &server{Config: config, codePrefix: rand.Text()[:8], roleSessions: sessionCacheOf(config.API)}
+	s := &server{Config: config, codePrefix: rand.Text()[:8]}
 	s.addServices()
 	config.Metrics.registry.MustRegister(&collector{s}, &certificateCollector{config.Certificates})
 	config.Metrics.registry.MustRegister(auditMetrics(config.Audit)...)

@@ -1,24 +1,33 @@
 package iamapi
 
+import (
+	"fmt"
+
+	"holdfast.internal/internal/pure/rolespec"
+)
+
 // The API version in requests and the XML namespace of responses.
 const (
 	Version   = "2010-05-08"
 	Namespace = "https://iam.amazonaws.com/doc/2010-05-08/"
 )
 
-// rolesVersion is the state version that introduced roles.
-const rolesVersion = 6
-
 // Action is one action of the API.
 type Action struct {
 	Name   string
 	Output bool   // whether the response has a result element
-	Since  uint32 // the state version that the action needs, if it is newer than IAM itself
+	since  uint32 // the state version that the action needs, if it is newer than IAM itself
 	run    func(*call) error
 }
 
 // Run executes a request. The error is an *Error, an *iam.Error, or an error from r.Gateway or r.Keyring.
-func (a Action) Run(r Request) error { return a.run(&call{Request: r, action: a.Name}) }
+func (a Action) Run(r Request) error {
+	if r.StateVersion < a.since {
+		return &Error{unavailable, fmt.Sprintf("The IAM action %s requires state version %d, and the cluster is at version %d. "+
+			"Upgrade every member of the cluster.", a.Name, a.since, r.StateVersion)}
+	}
+	return a.run(&call{Request: r, action: a.Name})
+}
 
 // Actions lists all supported actions.
 var Actions = []Action{
@@ -63,33 +72,34 @@ var Actions = []Action{
 	{Name: "UpdateAccessKey", run: updateAccessKey},
 	{Name: "UpdateUser", run: updateUser},
 
-	{Name: "AttachRolePolicy", run: roles.attachPolicy, Since: rolesVersion},
-	{Name: "CreateRole", run: createRole, Output: true, Since: rolesVersion},
-	{Name: "DeleteRole", run: deleteRole, Since: rolesVersion},
-	{Name: "DeleteRolePolicy", run: roles.deletePolicy, Since: rolesVersion},
-	{Name: "DetachRolePolicy", run: roles.detachPolicy, Since: rolesVersion},
-	{Name: "GetRole", run: getRole, Output: true, Since: rolesVersion},
-	{Name: "GetRolePolicy", run: roles.getPolicy, Output: true, Since: rolesVersion},
-	{Name: "ListAttachedRolePolicies", run: roles.listAttachedPolicies, Output: true, Since: rolesVersion},
-	{Name: "ListInstanceProfilesForRole", run: listInstanceProfilesForRole, Output: true, Since: rolesVersion},
-	{Name: "ListRolePolicies", run: roles.listPolicies, Output: true, Since: rolesVersion},
-	{Name: "ListRoleTags", run: roles.listTags, Output: true, Since: rolesVersion},
-	{Name: "ListRoles", run: listRoles, Output: true, Since: rolesVersion},
-	{Name: "PutRolePolicy", run: roles.putPolicy, Since: rolesVersion},
-	{Name: "TagRole", run: roles.tag, Since: rolesVersion},
-	{Name: "UntagRole", run: roles.untag, Since: rolesVersion},
-	{Name: "UpdateAssumeRolePolicy", run: updateAssumeRolePolicy, Since: rolesVersion},
-	{Name: "UpdateRole", run: updateRole, Output: true, Since: rolesVersion},
-	{Name: "UpdateRoleDescription", run: updateRoleDescription, Output: true, Since: rolesVersion},
+	{Name: "AttachRolePolicy", run: roles.attachPolicy, since: rolespec.Version},
+	{Name: "CreateRole", run: createRole, Output: true, since: rolespec.Version},
+	{Name: "DeclareRole", run: declareRole, since: rolespec.Version},
+	{Name: "DeleteRole", run: deleteRole, since: rolespec.Version},
+	{Name: "DeleteRolePolicy", run: roles.deletePolicy, since: rolespec.Version},
+	{Name: "DetachRolePolicy", run: roles.detachPolicy, since: rolespec.Version},
+	{Name: "GetRole", run: getRole, Output: true, since: rolespec.Version},
+	{Name: "GetRolePolicy", run: roles.getPolicy, Output: true, since: rolespec.Version},
+	{Name: "ListAttachedRolePolicies", run: roles.listAttachedPolicies, Output: true, since: rolespec.Version},
+	{Name: "ListInstanceProfilesForRole", run: listInstanceProfilesForRole, Output: true, since: rolespec.Version},
+	{Name: "ListRolePolicies", run: roles.listPolicies, Output: true, since: rolespec.Version},
+	{Name: "ListRoleTags", run: roles.listTags, Output: true, since: rolespec.Version},
+	{Name: "ListRoles", run: listRoles, Output: true, since: rolespec.Version},
+	{Name: "PutRolePolicy", run: roles.putPolicy, since: rolespec.Version},
+	{Name: "TagRole", run: roles.tag, since: rolespec.Version},
+	{Name: "UntagRole", run: roles.untag, since: rolespec.Version},
+	{Name: "UpdateAssumeRolePolicy", run: updateAssumeRolePolicy, since: rolespec.Version},
+	{Name: "UpdateRole", run: updateRole, Output: true, since: rolespec.Version},
+	{Name: "UpdateRoleDescription", run: updateRoleDescription, Output: true, since: rolespec.Version},
 
-	{Name: "AddClientIDToOpenIDConnectProvider", run: addClientID, Since: rolesVersion},
-	{Name: "CreateOpenIDConnectProvider", run: createProvider, Output: true, Since: rolesVersion},
-	{Name: "DeleteOpenIDConnectProvider", run: deleteProvider, Since: rolesVersion},
-	{Name: "GetOpenIDConnectProvider", run: getProvider, Output: true, Since: rolesVersion},
-	{Name: "ListOpenIDConnectProviderTags", run: listProviderTags, Output: true, Since: rolesVersion},
-	{Name: "ListOpenIDConnectProviders", run: listProviders, Output: true, Since: rolesVersion},
-	{Name: "RemoveClientIDFromOpenIDConnectProvider", run: removeClientID, Since: rolesVersion},
-	{Name: "TagOpenIDConnectProvider", run: tagProvider, Since: rolesVersion},
-	{Name: "UntagOpenIDConnectProvider", run: untagProvider, Since: rolesVersion},
-	{Name: "UpdateOpenIDConnectProviderThumbprint", run: updateThumbprints, Since: rolesVersion},
+	{Name: "AddClientIDToOpenIDConnectProvider", run: addClientID, since: rolespec.Version},
+	{Name: "CreateOpenIDConnectProvider", run: createProvider, Output: true, since: rolespec.Version},
+	{Name: "DeleteOpenIDConnectProvider", run: deleteProvider, since: rolespec.Version},
+	{Name: "GetOpenIDConnectProvider", run: getProvider, Output: true, since: rolespec.Version},
+	{Name: "ListOpenIDConnectProviderTags", run: listProviderTags, Output: true, since: rolespec.Version},
+	{Name: "ListOpenIDConnectProviders", run: listProviders, Output: true, since: rolespec.Version},
+	{Name: "RemoveClientIDFromOpenIDConnectProvider", run: removeClientID, since: rolespec.Version},
+	{Name: "TagOpenIDConnectProvider", run: tagProvider, since: rolespec.Version},
+	{Name: "UntagOpenIDConnectProvider", run: untagProvider, since: rolespec.Version},
+	{Name: "UpdateOpenIDConnectProviderThumbprint", run: updateThumbprints, since: rolespec.Version},
 }

@@ -6,7 +6,10 @@ import (
 	"holdfast.internal/iam"
 )
 
-const malformedPolicy iam.Code = "MalformedPolicyDocument"
+const (
+	malformedPolicy iam.Code = "MalformedPolicyDocument"
+	unavailable     iam.Code = "ServiceUnavailable"
+)
 
 // Error is an IAM error that is detected without proposing a Raft log entry.
 type Error struct {
@@ -26,6 +29,8 @@ func Status(code iam.Code) int {
 		return http.StatusNotFound
 	case iam.EntityAlreadyExists, iam.DeleteConflict, iam.LimitExceeded, iam.ConcurrentModification:
 		return http.StatusConflict
+	case unavailable:
+		return http.StatusServiceUnavailable
 	case iam.ServiceFailure:
 		return http.StatusInternalServerError
 	}

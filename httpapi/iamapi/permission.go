@@ -30,8 +30,6 @@ func (f facts) Values(key string) []string {
 	switch family, tag, _ := strings.Cut(key, "/"); {
 	case family == "aws:requesttag":
 		return policy.TagValues(policy.Tags(f.RequestTags), tag)
-	case family == "iam:resourcetag":
-		return policy.TagValues(policy.Tags(f.ResourceTags), tag)
 	case key == "aws:tagkeys":
 		return f.TagKeys
 	case key == "iam:policyarn" && f.PolicyARN != "":

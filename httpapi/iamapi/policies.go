@@ -27,6 +27,9 @@ func (c *call) policy() (*iam.Policy, error) {
 // spelling cannot bypass a Deny.
 func (c *call) policyAt(arn string) (*iam.Policy, error) {
 	p := c.Identities.Policy(c.Account, arn[strings.LastIndexByte(arn, '/')+1:])
+	if p != nil && p.Account == iam.BuiltInAccount && !slices.Contains(c.Identities.BuiltInFor(c.Account, c.StateVersion), p) {
+		p = nil
+	}
 	if p == nil || p.ARNIn(c.Partition) != arn {
 		if p != nil && slices.ContainsFunc(iam.BuiltInPolicies(), func(b *iam.Policy) bool { return b.ARNIn(c.Partition) == arn }) {
 			return nil, &Error{iam.NoSuchEntity, "Policy " + arn + " is hidden by the account's own policy " + p.ARNIn(c.Partition) + ". Use that policy, or delete it."}

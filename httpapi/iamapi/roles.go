@@ -2,14 +2,13 @@ package iamapi
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/pure/rolespec"
 	"holdfast.internal/policy"
 )
-
-// defaultMaxSession is the MaxSessionDuration of a new role, in seconds.
-const defaultMaxSession = 3_600
 
 // role returns the role that the request names, after authorizing the action on that role.
 func (c *call) role() (*iam.Role, error) {
@@ -36,7 +35,7 @@ func (c *call) readMaxSession() *int {
 		return nil
 	}
 	if seconds == 0 {
-		c.violate("MaxSessionDuration", "have value greater than or equal to 3600")
+		c.violate("MaxSessionDuration", "have value greater than or equal to "+strconv.Itoa(rolespec.DefaultSession))
 	}
 	return new(int(seconds))
 }
@@ -51,22 +50,32 @@ func checkTrust(document string) error {
 	return nil
 }
 
-func createRole(c *call) error {
+// readRole reads the parameters of CreateRole.
+func (c *call) readRole() *iam.Role {
 	r := &iam.Role{
 		Account: c.Account, Name: c.required("RoleName"), Path: c.optional("Path", "/"), Trust: c.required("AssumeRolePolicyDocument"),
-		MaxSessionSeconds: *cmp.Or(c.readMaxSession(), new(defaultMaxSession)), Tags: c.readTags(),
+		MaxSessionSeconds: *cmp.Or(c.readMaxSession(), new(rolespec.DefaultSession)), Tags: c.readTags(),
 	}
 	r.Description, _ = c.In.Text("Description")
+	return r
+}
+
+func creationOf(r *iam.Role) iam.CreateRole {
+	return iam.CreateRole{
+		Account: r.Account, Role: r.Name, Path: r.Path, Description: r.Description, MaxSessionSeconds: r.MaxSessionSeconds,
+		Trust: r.Trust, Tags: r.Tags,
+	}
+}
+
+func createRole(c *call) error {
+	r := c.readRole()
 	if err := c.authorizeCreation(r.ARNIn(c.Partition), "TagRole"); err != nil {
 		return err
 	}
 	if err := cmp.Or(c.rejectBoundary(), checkTrust(r.Trust)); err != nil {
 		return err
 	}
-	made, err := c.update(iam.CreateRole{
-		Account: c.Account, Role: r.Name, Path: r.Path, Description: r.Description, MaxSessionSeconds: r.MaxSessionSeconds,
-		Trust: r.Trust, Tags: r.Tags,
-	})
+	made, err := c.update(creationOf(r))
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"path/filepath"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"holdfast.internal/internal/cli/clitest"
 	"holdfast.internal/internal/cli/cmdutil"
 	"holdfast.internal/internal/testutil/testenv"
+	"holdfast.internal/internal/testutil/testissuer"
 	"holdfast.internal/sigv4"
 )
 
@@ -66,4 +68,38 @@ func TestCommandsUseARoleSession(t *testing.T) {
 	s.queryAsRoot("iam", "CreateOpenIDConnectProvider", url.Values{"Url": {"https://issuer.invalid"}, "ClientIDList.member.1": {"holdfast"}})
 	s.stop()
 	command(t, 0, "queue", "list", "--admin", serve(t, data, "--admin-auth", "always").Admin)
+}
+
+const trustsIssuer = `{"Statement":{"Effect":"Allow","Action":"sts:*","Principal":{"Federated":"arn:aws:iam::000000000000:oidc-provider/issuer.invalid"}}}`
+
+func TestWorkerAssumesARoleWithItsWebIdentity(t *testing.T) {
+	const issuer, account = "https://issuer.invalid", "000000000000"
+	directory, key := withoutCredentials(t), testissuer.ECDSA("k1")
+	s := serve(t, t.TempDir(), rootKeyArgs(t, "root", testRootSecret)...)
+	s.queryAsRoot("iam", "CreateOpenIDConnectProvider", url.Values{"Url": {issuer}, "ClientIDList.member.1": {testissuer.Audience}})
+	s.queryAsRoot("iam", "CreateRole", url.Values{"RoleName": {"app"}, "AssumeRolePolicyDocument": {trustsIssuer}})
+	s.queryAsRoot("iam", "AttachRolePolicy", url.Values{"RoleName": {"app"}, "PolicyArn": {"arn:aws:iam::aws:policy/AmazonSQSFullAccess"}})
+	keys, token := filepath.Join(directory, "keys"), filepath.Join(directory, "token")
+	clitest.WriteFile(t, keys, testissuer.KeySet(key.JWK()))
+	clitest.WriteFile(t, token, key.Token(issuer, time.Now(), nil, nil))
+	setVariables(t, "AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY="+testRootSecret+" "+cmdutil.AdminVariable+"="+s.Admin)
+	command(t, 0, "oidc", "set-keys", issuer, keys)
+	command(t, 0, "queue", "create", "q")
+	command(t, 0, "queue", "send", "q", "hello")
+
+	elsewhere := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("the worker has contacted another host") }))
+	defer elsewhere.Close()
+	setVariables(t, "AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY= AWS_SESSION_TOKEN= AWS_REGION=us-east-1 AWS_ENDPOINT_URL_STS="+elsewhere.URL+
+		" AWS_ROLE_ARN=arn:aws:iam::"+account+":role/app AWS_WEB_IDENTITY_TOKEN_FILE="+token)
+	testenv.Contains(t, command(t, 0, "work", "q", "--endpoint", s.API, "--once", "--", "cat"), "hello")
+}
+
+func TestWebIdentityIsEnoughToEnforceAccess(t *testing.T) {
+	withoutCredentials(t)
+	s := serve(t, t.TempDir())
+	t.Setenv(cmdutil.AdminVariable, s.Admin)
+	s.queryAsRoot("iam", "CreateRole", url.Values{"RoleName": {"app"}, "AssumeRolePolicyDocument": {trustsIssuer}})
+	checkSaid(t, command(t, cmdutil.ExitNo, "settings", "set", "access", "enforce", "--dry-run"), "no root key and no user")
+	s.queryAsRoot("iam", "CreateOpenIDConnectProvider", url.Values{"Url": {"https://issuer.invalid"}})
+	command(t, 0, "settings", "set", "access", "enforce", "--dry-run")
 }

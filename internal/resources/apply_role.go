@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"holdfast.internal/policy"
@@ -16,7 +17,8 @@ type existingRole struct {
 	Tags []tag `xml:"Tags>member"`
 }
 
-// applyRole replaces a role's settings and policies. Like other resources, it keeps tags that the file omits.
+// applyRole replaces a role's settings and policies in one atomic request, so that the role is never a mixture of its
+// old and new declarations. Like other resources, it keeps tags that the file omits.
 func (a *applier) applyRole(ctx context.Context, r *role, o *outcome) error {
 	attach, err := a.policiesToAttach(r)
 	if err != nil {
@@ -27,46 +29,48 @@ func (a *applier) applyRole(ctx context.Context, r *role, o *outcome) error {
 		err := a.IAM(ctx, "GetRole", r.parameters(), &found)
 		return found.Role, ignoreNoSuchEntity(err)
 	}
-	create := func() error {
-		s := r.settings
-		in := r.parameters("Path", s.Path, "Description", s.Description, "MaxSessionDuration", strconv.Itoa(s.MaxSessionDuration),
-			"AssumeRolePolicyDocument", string(s.AssumeRolePolicyDocument))
-		return a.IAM(ctx, "CreateRole", withTags(in, r.tags), nil)
-	}
-	err = reconcile(a, o, read, create, func(have *existingRole) error { return a.updateRole(ctx, r, o, have) })
-	if err == nil && (!a.DryRun || !o.created) {
-		err = a.applyRolePolicies(ctx, r, o, attach)
-	}
-	o.done = err == nil
-	return err
-}
-
-func (a *applier) updateRole(ctx context.Context, r *role, o *outcome, have *existingRole) error {
-	want := r.settings
-	if have.Path != want.Path {
-		return rejectionError(fmt.Sprintf("the role has the Path %s, which cannot be changed; declare that path, or delete the role", quote(have.Path)))
-	}
-	call := func(action string, in url.Values) func() error {
-		return func() error { return a.IAM(ctx, action, in, nil) }
-	}
-	if from, to := unescapeDocument(string(have.AssumeRolePolicyDocument)), string(want.AssumeRolePolicyDocument); !policy.Equal(from, to) {
-		update := call("UpdateAssumeRolePolicy", r.parameters("PolicyDocument", to))
-		if err := a.write(o, []Difference{{"AssumeRolePolicyDocument", from, to}}, update); err != nil {
+	declare := func() error { return a.IAM(ctx, "DeclareRole", r.declaration(attach), nil) }
+	return reconcile(a, o, read, declare, func(have *existingRole) error {
+		if have.Path != r.settings.Path {
+			return rejectionError(fmt.Sprintf("the role has the Path %s, which cannot be changed; declare that path, or delete the role", quote(have.Path)))
+		}
+		inline, err := a.inlineDifferences(ctx, r)
+		if err != nil {
 			return err
 		}
+		attached, err := a.attachmentDifferences(ctx, r, attach)
+		if err != nil {
+			return err
+		}
+		return a.write(o, slices.Concat(r.settingDifferences(have), inline, attached), declare)
+	})
+}
+
+func (r *role) settingDifferences(have *existingRole) (found []Difference) {
+	if from, to := unescapeDocument(string(have.AssumeRolePolicyDocument)), string(r.settings.AssumeRolePolicyDocument); !policy.Equal(from, to) {
+		found = []Difference{{"AssumeRolePolicyDocument", from, to}}
 	}
 	attributes := func(s roleSettings) map[string]string {
 		return map[string]string{"Description": s.Description, "MaxSessionDuration": strconv.Itoa(s.MaxSessionDuration)}
-	}
-	update := call("UpdateRole", r.parameters("Description", want.Description, "MaxSessionDuration", strconv.Itoa(want.MaxSessionDuration)))
-	if err := a.write(o, differences(attributes(have.roleSettings), attributes(want)), update); err != nil {
-		return err
 	}
 	tags := map[string]string{}
 	for _, t := range have.Tags {
 		tags[t.Key] = t.Value
 	}
-	return a.write(o, tagDifferences(tags, r.tags), call("TagRole", withTags(r.parameters(), r.tags)))
+	return slices.Concat(found, differences(attributes(have.roleSettings), attributes(r.settings)), tagDifferences(tags, r.tags))
+}
+
+// declaration returns the parameters of DeclareRole.
+func (r *role) declaration(attach []managedPolicy) url.Values {
+	s := r.settings
+	in := r.parameters("Path", s.Path, "Description", s.Description, "MaxSessionDuration", strconv.Itoa(s.MaxSessionDuration),
+		"AssumeRolePolicyDocument", string(s.AssumeRolePolicyDocument))
+	setMap(in, "Tags", r.tags)
+	setMap(in, "InlinePolicies", r.inline)
+	for i, p := range attach {
+		in.Set("PolicyArns.member."+strconv.Itoa(i+1), p.arn())
+	}
+	return in
 }
 
 // parameters returns the parameters of an action on the role. pairs are further names and values.
@@ -78,13 +82,12 @@ func (r *role) parameters(pairs ...string) url.Values {
 	return in
 }
 
-func withTags(in url.Values, tags map[string]string) url.Values {
-	for i, t := range tagList(tags) {
-		member := "Tags.member." + strconv.Itoa(i+1)
+func setMap(in url.Values, name string, entries map[string]string) {
+	for i, t := range tagList(entries) {
+		member := name + ".member." + strconv.Itoa(i+1)
 		in.Set(member+".Key", t.Key)
 		in.Set(member+".Value", t.Value)
 	}
-	return in
 }
 
 // iamList is a page of any of the lists that roles need.

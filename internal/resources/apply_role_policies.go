@@ -3,7 +3,6 @@ package resources
 import (
 	"context"
 	"maps"
-	"net/url"
 	"slices"
 
 	"holdfast.internal/policy"
@@ -11,15 +10,6 @@ import (
 
 // inlinePrefix starts the Difference.Name of a role's inline policy: inline.NAME.
 const inlinePrefix = "inline."
-
-// policyChange is one request that changes the policies of a role.
-type policyChange struct {
-	Difference
-	action string
-	in     url.Values
-}
-
-func (c policyChange) removes() bool { return c.To == "" }
 
 // policiesToAttach looks up the managed policies that the file attaches to a role.
 func (a *applier) policiesToAttach(r *role) (found []managedPolicy, err error) {
@@ -39,51 +29,7 @@ func (a *applier) policiesToAttach(r *role) (found []managedPolicy, err error) {
 	return found, nil
 }
 
-// applyRolePolicies adds the new policies before it removes the old ones, so that a delivery that both allow is never
-// denied in between. Only if the role cannot hold both do the old ones go first.
-func (a *applier) applyRolePolicies(ctx context.Context, r *role, o *outcome, attach []managedPolicy) error {
-	inline, err := a.inlineChanges(ctx, r)
-	if err != nil {
-		return err
-	}
-	attached, err := a.attachmentChanges(ctx, r, attach)
-	if err != nil {
-		return err
-	}
-	var additions, removals, postponed []policyChange
-	for _, c := range slices.Concat(inline, attached) {
-		if c.removes() {
-			removals = append(removals, c)
-		} else {
-			additions = append(additions, c)
-		}
-	}
-	for _, c := range additions {
-		if err := a.changePolicy(ctx, o, c); errorCode(err) == "LimitExceeded" {
-			postponed = append(postponed, c)
-		} else if err != nil {
-			return err
-		}
-	}
-	for _, c := range slices.Concat(removals, postponed) {
-		if err := a.changePolicy(ctx, o, c); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (a *applier) changePolicy(ctx context.Context, o *outcome, c policyChange) error {
-	return a.write(o, []Difference{c.Difference}, func() error {
-		err := a.IAM(ctx, c.action, c.in, nil)
-		if c.removes() { // another caller may be applying the same file
-			return ignoreNoSuchEntity(err)
-		}
-		return err
-	})
-}
-
-func (a *applier) inlineChanges(ctx context.Context, r *role) (changes []policyChange, err error) {
+func (a *applier) inlineDifferences(ctx context.Context, r *role) (found []Difference, err error) {
 	have, err := a.listIAM(ctx, "ListRolePolicies", r.parameters())
 	if err != nil {
 		return nil, err
@@ -95,18 +41,14 @@ func (a *applier) inlineChanges(ctx context.Context, r *role) (changes []policyC
 		if err := ignoreNoSuchEntity(a.IAM(ctx, "GetRolePolicy", r.parameters("PolicyName", name), &stored)); err != nil {
 			return nil, err
 		}
-		switch d := (Difference{inlinePrefix + name, unescapeDocument(stored.PolicyDocument), r.inline[name]}); {
-		case d.From == d.To || policy.Equal(d.From, d.To):
-		case d.To == "":
-			changes = append(changes, policyChange{d, "DeleteRolePolicy", r.parameters("PolicyName", name)})
-		default:
-			changes = append(changes, policyChange{d, "PutRolePolicy", r.parameters("PolicyName", name, "PolicyDocument", d.To)})
+		if from, to := unescapeDocument(stored.PolicyDocument), r.inline[name]; from != to && !policy.Equal(from, to) {
+			found = append(found, Difference{inlinePrefix + name, from, to})
 		}
 	}
-	return changes, nil
+	return found, nil
 }
 
-func (a *applier) attachmentChanges(ctx context.Context, r *role, want []managedPolicy) (changes []policyChange, err error) {
+func (a *applier) attachmentDifferences(ctx context.Context, r *role, want []managedPolicy) (found []Difference, err error) {
 	listed, err := a.listIAM(ctx, "ListAttachedRolePolicies", r.parameters())
 	if err != nil {
 		return nil, err
@@ -116,13 +58,13 @@ func (a *applier) attachmentChanges(ctx context.Context, r *role, want []managed
 	}
 	for _, p := range want {
 		if lacks(listed.AttachedPolicies, p) {
-			changes = append(changes, policyChange{Difference{"attach", "", p.PolicyName}, "AttachRolePolicy", r.parameters("PolicyArn", p.arn())})
+			found = append(found, Difference{"attach", "", p.PolicyName})
 		}
 	}
 	for _, p := range listed.AttachedPolicies {
 		if lacks(want, p) {
-			changes = append(changes, policyChange{Difference{"attach", p.PolicyName, ""}, "DetachRolePolicy", r.parameters("PolicyArn", p.arn())})
+			found = append(found, Difference{"attach", p.PolicyName, ""})
 		}
 	}
-	return changes, nil
+	return found, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/rolespec"
 )
 
 type role struct {
@@ -26,7 +27,7 @@ type roleSettings struct {
 }
 
 // defaultRoleSettings has the values of the members that a file omits.
-var defaultRoleSettings = roleSettings{Path: "/", MaxSessionDuration: 3_600}
+var defaultRoleSettings = roleSettings{Path: "/", MaxSessionDuration: rolespec.DefaultSession}
 
 // arnResource returns the last part of the role's ARN.
 func (r *role) arnResource() string { return "role" + r.settings.Path + r.name }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/internal/testutil/testbroker"
 )
 
@@ -55,7 +56,7 @@ func TestRoleFollowsItsDeclaration(t *testing.T) {
 			{trustsBus + "attach: [AWSLambdaRole]\n    inline: {send: " + sendPolicy + "}\n    tags: {team: a}", "[create role r create queue q]"},
 			{
 				trustsBus + "attach: ['arn:aws:iam::aws:policy/AWSDenyAll']\n    inline: {a: " + large + "}",
-				`[update role r: inline.a, attach "" -> "AWSDenyAll", inline.send, attach "AWSLambdaRole" -> ""]`,
+				`[update role r: inline.a, inline.send, attach "" -> "AWSDenyAll", attach "AWSLambdaRole" -> ""]`,
 			},
 			{trustsBus + "inline: {b: " + large + "}", "[update role r: inline."}, // a and b do not fit together
 			{
@@ -108,6 +109,34 @@ func TestSeveralCallersApplyTheSameRole(t *testing.T) {
 				})
 			}
 			callers.Wait()
+		}
+	})
+}
+
+func TestRejectedDeclarationLeavesTheRoleUnchanged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, err := testbroker.StartNode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer b.Close()
+		var attach []string
+		for i := range 21 { // one more than a role can have
+			attach = append(attach, fmt.Sprint("p", i))
+			create := iam.CreatePolicy{Account: b.Account, Policy: attach[i], Document: `{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}`}
+			if _, err := b.Node.Do(t.Context(), iam.Update{Changes: []iam.Change{create}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		tooMany := "trust: [scheduler]\n    tags: {team: b}\n    attach: [" + strings.Join(attach, ",") + "]"
+		for _, text := range []string{tooMany, trustsBus + "attach: [AWSDenyAll]", tooMany} {
+			file, _ := parseText(t, roleFile+text)
+			before := b.Node.Identities().Role(b.Account, "r")
+			report, err := Apply(t.Context(), b.Clients, file, Options{})
+			rejected := strings.Contains(fmt.Sprint(report.Rejected), "PoliciesPerRole")
+			if after := b.Node.Identities().Role(b.Account, "r"); err != nil || rejected != (text == tooMany) || rejected != (after == before) {
+				t.Errorf("%q: got %v, %v and the role %+v", text, report.Rejected, err, after)
+			}
 		}
 	})
 }

@@ -14,14 +14,16 @@ func roleWorkload() workload {
 	create := func(c *tenant, name string, largest bool) error {
 		role, document := iam.CreateRole{Account: c.account, Role: name, Trust: trustsLambda}, `{"Statement":[{"Effect":"Allow","Action":"sqs:*","Resource":"*"}]}`
 		if largest {
-			role.Trust, document = role.Trust+strings.Repeat(" ", 130_000), document+strings.Repeat(" ", 130_000)
+			role.Trust, document = role.Trust+strings.Repeat(" ", 16_000), document+strings.Repeat(" ", 65_000)
 		}
 		return c.do(iam.Update{Changes: []iam.Change{role, iam.PutRolePolicy{Account: c.account, Role: name, Policy: "p", Document: document}}})
 	}
 	return workload{
 		exemption: "it accepts no work",
 		definitions: definitions{kind: "roles", create: create, remove: func(c *tenant, name string) error {
-			return c.update(iam.DeleteRole{Account: c.account, Role: name, Force: true})
+			return c.do(iam.Update{Changes: []iam.Change{
+				iam.DeleteRolePolicy{Account: c.account, Role: name, Policy: "p"}, iam.DeleteRole{Account: c.account, Role: name},
+			}})
 		}},
 		small: func(c *tenant) { c.must(create(c, c.next(), false)) },
 	}

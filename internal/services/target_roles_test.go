@@ -35,7 +35,7 @@ func trusting(services ...string) string {
 
 var (
 	createSender = iam.CreateRole{Account: account, Role: "sender", Trust: trusting("events", "scheduler")}
-	deleteSender = iam.DeleteRole{Account: account, Role: "sender", Force: true}
+	deleteSender = iam.DeleteRole{Account: account, Role: "sender"}
 	senderMayAll = senderMay(admintest.Statement("Allow", "*", "*"))
 )
 
@@ -130,6 +130,7 @@ func TestBoundTargetFollowsItsRole(t *testing.T) {
 			{senderMay(admintest.Statement("Allow", "sqs:SendMessage", spareQueue)), "is not authorized to perform sqs:SendMessage"},
 			{senderMayAll, ""},
 			{iam.UpdateRole{Account: account, Role: "sender", Trust: new(trusting("scheduler"))}, "does not trust events.amazonaws.com"},
+			{iam.DeleteRolePolicy{Account: account, Role: "sender", Policy: "p"}, "does not trust"},
 			{deleteSender, "does not exist"},
 			{createSender, "is not authorized"},
 			{senderMayAll, ""},

@@ -189,6 +189,7 @@ func TestBadWebIdentityTokensAreRejected(t *testing.T) {
 	m.match("trust in the provider of another account", m.assume(otherWebRole, forged), denied)
 	m.change(iam.UpdateRole{Account: otherTenant, Role: "orders", Trust: new(trustingIssuer(otherTenant, issuer.URL))})
 	m.match("stored key", m.assume(otherWebRole, forged), admitted)
+	m.match("published key beside a stored one", m.assume(otherWebRole, valid), unsigned)
 	m.match("stored key of another account", m.assume(webRole, forged), unsigned)
 
 	testenv.Must(t, m.audit.Close(t.Context()))
@@ -197,17 +198,56 @@ func TestBadWebIdentityTokensAreRejected(t *testing.T) {
 	}
 }
 
+// freezeRateLimits moves the member to an API port whose rate limits never recover, and returns its time.
+func (m webMember) freezeRateLimits() time.Time {
+	began, port := time.Now(), listen(m.t)
+	api, err := services.All().NewAPI(m.node, httpapi.Config{Now: func() time.Time { return began }})
+	testenv.Must(m.t, err)
+	m.t.Cleanup(api.Abort)
+	go api.Serve(port)
+	m.api = "http://" + port.Addr().String()
+	return began
+}
+
+// storeKey registers the issuer https://issuer.test with a stored key, and returns a valid token.
+func (m webMember) storeKey() string {
+	const issuer = "https://issuer.test"
+	key := testissuer.ECDSA("k1")
+	keys, err := oidc.ParseKeys([]byte(testissuer.KeySet(key.JWK())))
+	testenv.Must(m.t, err)
+	m.register(issuer)
+	m.change(iam.UpdateOIDCProvider{Account: account, Provider: "issuer.test", Keys: &keys})
+	return key.Token(issuer, time.Now(), nil, nil)
+}
+
+func TestValidTokensAreThrottled(t *testing.T) {
+	m := startWebMember(t, 0)
+	token := m.storeKey()
+	m.freezeRateLimits()
+	for range 500 {
+		m.match("within the limit", m.assume(webRole, token), "^200 ")
+	}
+	m.match("over the limit", m.assume(webRole, token), "^400 .*Throttling")
+}
+
+// Any account can store its own keys for any issuer, so a subject means nothing to the policies of another account.
+func TestSessionDoesNotSupplyTheSubjectToPolicies(t *testing.T) {
+	m, file := startWebMember(t, 0), filepath.Join(t.TempDir(), "token")
+	testenv.Must(t, os.WriteFile(file, []byte(m.storeKey()), 0o600))
+	m.change(iam.PutRolePolicy{Account: account, Role: "orders", Policy: "p", Document: policyOf(
+		`{"Effect":"Deny","Action":"*","Resource":"*","Condition":{"Null":{"issuer.test:sub":false}}}`,
+		`{"Effect":"Deny","Action":"*","Resource":"*","Condition":{"Null":{"aws:FederatedProvider":true}}}`)})
+	credentials := stscreds.NewWebIdentityRoleProvider(sts.New(sts.Options{Region: "us-east-1", BaseEndpoint: &m.api}), webRole, stscreds.IdentityTokenFile(file))
+	_, err := sqs.New(sqs.Options{Region: "us-east-1", BaseEndpoint: &m.api, Credentials: credentials}).ListQueues(t.Context(), nil)
+	testenv.Must(t, err)
+}
+
 func TestJunkTokensAreThrottledWithoutLockingOutValidOnes(t *testing.T) {
 	m, key := startWebMember(t, 0), testissuer.ECDSA("k1")
 	issuer := testissuer.Serve(t, key)
 	m.trustCA(issuer)
 	m.register(issuer.URL)
-	began, port := time.Now(), listen(t)
-	api, err := services.All().NewAPI(m.node, httpapi.Config{Now: func() time.Time { return began }}) // the rate limit never recovers
-	testenv.Must(t, err)
-	t.Cleanup(api.Abort)
-	go api.Serve(port)
-	m.api = "http://" + port.Addr().String()
+	began := m.freezeRateLimits()
 	junk := func(i int) string {
 		return m.assume(webRole, key.Token(issuer.URL, began, testissuer.Members{"kid": fmt.Sprint("unknown", i)}, nil))
 	}
@@ -218,6 +258,10 @@ func TestJunkTokensAreThrottledWithoutLockingOutValidOnes(t *testing.T) {
 	}
 	m.match("more junk", junk(0), "^400 .*Throttling")
 	m.match("valid token from the same address", m.assume(webRole, key.Token(issuer.URL, began, nil, nil)), "^200 ")
+	for i := range 200 {
+		junk(i)
+	}
+	m.match("valid token during a flood", m.assume(webRole, key.Token(issuer.URL, began, nil, nil)), "^400 .*Throttling")
 	if n := issuer.Fetches.Load(); n > 1+int64(time.Since(began)/time.Minute) {
 		t.Errorf("got %d fetches of the keys, want one a minute", n)
 	}

@@ -16,6 +16,7 @@ const (
 	keepFor      = 24 * time.Hour // while the issuer is down
 
 	maxIssuers = 500
+	maxRunning = 10 // discoveries per account; an issuer cannot be evicted during one
 )
 
 var errBusy = &DiscoveryError{advice: "The node is retrieving the keys of too many issuers."}
@@ -32,6 +33,7 @@ type Source struct {
 type Cache struct {
 	mu      sync.Mutex
 	issuers map[string]*issuer // by URL, without a trailing slash
+	running map[string]int     // the number of discoveries, by the account that started them
 }
 
 type issuer struct {
@@ -43,12 +45,9 @@ type issuer struct {
 	retryAt, refreshAt, dropAt, usedAt time.Duration
 }
 
-// Keys returns the keys with which to verify a token of provider p. It waits for a discovery only if the token names an
-// unknown key, or if the keys are due for a refresh and the issuer is not known to be down.
+// Keys returns the published keys with which to verify a token of provider p. It waits for a discovery only if the token
+// names an unknown key, or if the keys are due for a refresh and the issuer is not known to be down.
 func (c *Cache) Keys(ctx context.Context, from Source, p *iam.OIDCProvider, t *Token) ([]iam.OIDCKey, error) {
-	if len(p.Keys) > 0 {
-		return p.Keys, nil
-	}
 	url, now := "https://"+strings.TrimSuffix(p.Name, "/"), from.Elapsed()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -64,8 +63,13 @@ func (c *Cache) Keys(ctx context.Context, from Source, p *iam.OIDCProvider, t *T
 		return e.keys, nil
 	}
 	if e.running == nil && now >= e.retryAt {
-		e.running = make(chan struct{})
-		go c.refresh(ctx, from, url, e)
+		if c.running[p.Account] < maxRunning {
+			c.running[p.Account]++
+			e.running = make(chan struct{})
+			go c.refresh(ctx, from, url, p.Account, e)
+		} else if !known {
+			return nil, errBusy
+		}
 	}
 	if running := e.running; running != nil && (!known || e.err == nil) {
 		c.mu.Unlock()
@@ -78,7 +82,7 @@ func (c *Cache) Keys(ctx context.Context, from Source, p *iam.OIDCProvider, t *T
 	return e.keys, nil
 }
 
-func (c *Cache) refresh(ctx context.Context, from Source, url string, e *issuer) {
+func (c *Cache) refresh(ctx context.Context, from Source, url, account string, e *issuer) {
 	keys, err := discover(ctx, from.Fetch, url)
 	if err != nil {
 		from.Logger.Warn("cannot retrieve the keys of an OIDC provider", "issuer", url, "cause", err.detail)
@@ -91,6 +95,9 @@ func (c *Cache) refresh(ctx context.Context, from Source, url string, e *issuer)
 	if err == nil {
 		e.keys, e.refreshAt, e.dropAt = keys, now+refreshAfter, now+keepFor
 	}
+	if c.running[account]--; c.running[account] == 0 {
+		delete(c.running, account)
+	}
 	close(e.running)
 	e.err, e.running, e.retryAt = err, nil, now+retryAfter
 }
@@ -98,9 +105,9 @@ func (c *Cache) refresh(ctx context.Context, from Source, url string, e *issuer)
 // entry finds or adds an issuer. It returns nil if there is no room.
 func (c *Cache) entry(url, account string, now time.Duration) *issuer {
 	if c.issuers == nil {
-		c.issuers = map[string]*issuer{}
+		c.issuers, c.running = map[string]*issuer{}, map[string]int{}
 	}
-	if c.issuers[url] == nil && (len(c.issuers) < maxIssuers || c.evict()) {
+	if c.issuers[url] == nil && c.running[account] < maxRunning && (len(c.issuers) < maxIssuers || c.evict()) {
 		c.issuers[url] = &issuer{account: account, retryAt: now}
 	}
 	return c.issuers[url]

@@ -146,20 +146,6 @@ func TestDiscoveryErrorsGiveARemedyAndNoDetails(t *testing.T) {
 	}
 }
 
-func TestStoredKeysServeOnlyTheirAccount(t *testing.T) {
-	inWorld(t, func(w *world) {
-		own := testissuer.ECDSA("own")
-		stored := &iam.OIDCProvider{Account: "2", Name: provider.Name, Keys: keysOf(t, own.JWK())}
-		if err := w.verify(stored, own); err != nil {
-			w.Error(err)
-		}
-		w.expect(own, forged, time.Second, 1)
-		if w.verify(stored, w.key) == nil {
-			w.Error("a discovered key works beside the stored ones")
-		}
-	})
-}
-
 func TestOneAccountCannotDisplaceTheKeysOfAnother(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.expect(w.key, passes, time.Second, 1)
@@ -172,5 +158,23 @@ func TestOneAccountCannotDisplaceTheKeysOfAnother(t *testing.T) {
 		if len(w.cache.issuers) != maxIssuers {
 			w.Errorf("got %d issuers, want %d", len(w.cache.issuers), maxIssuers)
 		}
+	})
+}
+
+func TestSlowIssuersOfOneAccountDoNotLockOutAnother(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.expect(w.key, passes, time.Second, 1)
+		w.failure = delivery.Result{Cause: delivery.TimedOut}
+		var flood sync.WaitGroup
+		for i := range maxIssuers {
+			flood.Go(func() { w.verify(&iam.OIDCProvider{Account: "2", Name: fmt.Sprint(i, ".test")}, w.key) })
+		}
+		synctest.Wait()
+		w.failure = delivery.Result{}
+		w.expect(w.key, passes, 0, 11)
+		if err := w.verify(&iam.OIDCProvider{Account: "1", Name: "second.test"}, w.key); err != nil {
+			w.Error(err)
+		}
+		flood.Wait()
 	})
 }

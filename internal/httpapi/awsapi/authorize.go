@@ -51,6 +51,16 @@ func (r *Request) Authorize(action string, resource *policy.Resource, facts func
 // AllowByToken lets the request send commands without a policy check, because it carries a secret token instead.
 func (r *Request) AllowByToken() { r.decision.byToken = true }
 
+// RejectCredential returns err, and treats it like a bad signature: it counts against the client's address, and is
+// checked again after the node has caught up. See Action.OwnCredential.
+func (r *Request) RejectCredential(err error) error {
+	r.decision.denied = true
+	return err
+}
+
+// Facts returns the request's condition keys, for an action that evaluates a policy itself.
+func (r *Request) Facts() policy.Facts { return requestFacts{r} }
+
 // Allowed reports whether a policy has allowed at least one action for this request.
 func (r *Request) Allowed() bool { return r.decision.allowed }
 

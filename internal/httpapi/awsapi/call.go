@@ -39,7 +39,7 @@ type call struct {
 // format.
 var callHeaders = []string{"Content-Type", "User-Agent", "X-Amz-Target", "Amz-Sdk-Invocation-Id", "Amz-Sdk-Request", awsclient.IfPolicyHeader}
 
-var errCallService = MalformedRequest.With("IAM and STS actions are available only on the API port, except those that manage roles.")
+var errCallService = MalformedRequest.With("IAM and STS actions are available only on the API port, except ListPolicies and those that manage roles.")
 
 // Call serves a request in-process; see httpapi.Server.Call.
 func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {

@@ -29,7 +29,7 @@ func (r *Request) carryOut(unreadable error) error {
 		if refused && n == 0 {
 			err = cmp.Or(r.countDenial(), err)
 		}
-		if errors.Is(err, errOverRate) || errors.Is(err, errDeniedRate) {
+		if errors.Is(err, errOverRate) || errors.Is(err, errDeniedRate) || errors.Is(err, errSessionRate) {
 			return err // return without contacting the leader; the client will retry
 		}
 		if n == 0 && !refused && r.Enforced() && !r.decision.sent {

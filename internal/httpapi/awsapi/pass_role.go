@@ -17,8 +17,9 @@ func (r *Request) PassRole(roleARN, resourceARN string) (*iam.Role, error) {
 		return role, err
 	}
 	resource := policy.Resource{ARN: role.ARNIn(r.Settings.Partition), Account: role.Account, Tags: policy.Tags(role.Tags)}
-	withKeys := func(request policy.Facts) policy.Facts { return passRoleFacts{request, PassRoleKeys(resourceARN)} }
-	if err := r.Authorize("iam:PassRole", &resource, withKeys); err != nil {
+	defer r.NoteEntry(r.decision.entry)
+	r.NoteEntry(PassRoleKeys(resourceARN))
+	if err := r.Authorize("iam:PassRole", &resource, nil); err != nil {
 		return nil, err
 	}
 	return role, nil
@@ -44,15 +45,4 @@ func PassRoleKeys(resourceARN string) policy.Context {
 		{Key: "iam:PassedToService", Value: resource.Service + "." + arns.Default.Domain()},
 		{Key: "iam:AssociatedResourceArn", Value: resourceARN},
 	}
-}
-
-// passRoleFacts adds the result of PassRoleKeys to the condition keys of a request.
-type passRoleFacts struct{ request, own policy.Facts }
-
-// Values implements policy.Facts.
-func (f passRoleFacts) Values(key string) []string {
-	if values := f.own.Values(key); values != nil {
-		return values
-	}
-	return f.request.Values(key)
 }

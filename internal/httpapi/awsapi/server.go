@@ -73,6 +73,8 @@ type Server struct {
 
 	rates         rates // rate limits of signed requests, by account
 	unsignedRates rates // rate limits of unsigned requests, by the resource's account
+	sessionRates  rates // rate limits of requests for sessions, by account
+	verifications rates // rate limits of Action.OwnCredential, by client address, once its denials are used up
 	denials       rates // rate limits of denied requests, by client address
 	warnedOfPages atomic.Pointer[time.Time]
 }
@@ -81,7 +83,7 @@ type Server struct {
 func New(ctx context.Context, broker Broker, c Config) *Server {
 	s := &Server{broker: broker, config: c, context: ctx, budgets: newBudgets(c.MaxBodies)}
 	s.keys.byID = map[string]openedKey{}
-	s.denials.burst = deniedBurst
+	s.denials.burst, s.sessionRates.burst = deniedBurst, sessionBurst
 	if c.RootKey.ID != "" {
 		s.rootKey = sigv4.NewKey(c.RootKey.Secret)
 	}

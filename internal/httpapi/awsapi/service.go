@@ -81,7 +81,7 @@ type Action struct {
 	Data   bool // the audit log records the action as a data event
 	// ReadOnly actions may run twice, and their results are not audited. Implied for Get*, List* and Check*.
 	ReadOnly bool
-	// OwnCredential actions are unsigned, and verify a credential in their parameters. As with a signature, a valid one
+	// OwnCredential actions are unsigned, and verify a credential in their parameters. Up to verifyRate, a valid one
 	// passes even while other requests from the client's address are throttled. See Request.RejectCredential.
 	OwnCredential bool
 	// Upload is the path of a base64 member of the JSON body that may be very large. It is hashed and then replaced with

@@ -2,18 +2,37 @@ package awsapi
 
 import (
 	"errors"
+	"time"
 
 	"holdfast.internal/internal/httpapi/rolesession"
+)
+
+// An account may request sessionRate sessions per second from a node, and accumulate sessionBurst's worth more.
+const (
+	sessionRate  = 100
+	sessionBurst = 4 * time.Second
 )
 
 var (
 	headerSessionToken = []byte(rolesession.Header)
 
 	errExpiredToken = ExpiredToken.With("")
+	errSessionRate  = Throttled.With("The account requests too many sessions. Try again, and reuse credentials until they expire.")
 )
 
-// Sessions returns the server's cache of sessions, for the admin port to share.
-func (s *Server) Sessions() *rolesession.Cache { return &s.sessions }
+// CountSession throttles the requests for sessions of an account. Signed requests and web identities have separate
+// buckets, so that neither can lock out the other. Call it only for a request whose credential has been verified.
+func (r *Request) CountSession(account string) error {
+	if s := r.server; r.Enforced() && !r.counted {
+		if r.Action.OwnCredential {
+			account += "/web"
+		}
+		if r.counted = s.sessionRates.take(account, sessionRate, s.config.Now()); !r.counted {
+			return errSessionRate
+		}
+	}
+	return nil
+}
 
 // sessionToken returns the token in the request's header or presigned URL, or nil if there is none.
 func (r *Request) sessionToken() []byte {

@@ -14,6 +14,9 @@ const (
 	// deniedBurst lets an idle client accumulate this much extra time's worth of deniedRate.
 	deniedBurst = 9 * time.Second
 
+	// verifyRate is how many credentials per second are still verified for an address that has used up its denials.
+	verifyRate = 200
+
 	// addressBuckets bounds the memory of the denial rate limiter. Addresses with the same hash share a bucket.
 	addressBuckets = 1 << 14
 )
@@ -45,10 +48,12 @@ func (r *Request) countDenial() error {
 // checkDenials throttles an unsigned request, before any policy is evaluated for it, if its
 // client's address has used up its denials.
 func (r *Request) checkDenials() error {
-	if s := r.server; r.unauthenticated() && !r.Action.OwnCredential && s.denials.isEmpty(r.addressBucket(), deniedRate, s.config.Now()) {
-		return errDeniedRate
+	s := r.server
+	if !r.unauthenticated() || !s.denials.isEmpty(r.addressBucket(), deniedRate, s.config.Now()) ||
+		r.Action.OwnCredential && s.verifications.take(r.addressBucket(), verifyRate, s.config.Now()) {
+		return nil
 	}
-	return nil
+	return errDeniedRate
 }
 
 // checkUnsignedRate applies the rate quota of the resource's owner to an unsigned request that a

@@ -12,7 +12,7 @@ import (
 const formType = "application/x-www-form-urlencoded"
 
 // IAM is like REST for an action of IAM, which speaks only Query. out receives the result element of the XML response.
-// Only the actions that manage roles are available without the API port.
+// Only ListPolicies and the actions that manage roles are available without the API port.
 func (c *Clients) IAM(ctx context.Context, action string, in url.Values, out any) error {
 	form := url.Values{"Action": {action}, "Version": {"2010-05-08"}}
 	maps.Copy(form, in)

@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/rolespec"
 	"holdfast.internal/policy"
 	"holdfast.internal/sigv4"
 )
@@ -99,7 +100,7 @@ func isCurrent(state *iam.State, role *iam.Role) bool {
 
 func (c *Cache) verify(ring *keyring.Ring, state *iam.State, partition arns.Partition, keyID, token []byte) (*Session, error) {
 	t, ok := Parse(token)
-	role := state.Signer(iam.SessionKeyID(t.RoleID))
+	role := state.Signer(rolespec.SessionKeyID(t.RoleID))
 	if !ok || role == nil || role.Account != t.Account {
 		return nil, ErrInvalid
 	}
@@ -120,9 +121,7 @@ func (c *Cache) verify(ring *keyring.Ring, state *iam.State, partition arns.Part
 func factsOf(t *Token, partition arns.Partition) policy.Context {
 	facts := policy.Context{{Key: "aws:TokenIssueTime", Value: time.UnixMilli(int64(t.Issued)).UTC().Format(time.RFC3339)}}
 	if t.Provider != "" {
-		facts = append(facts,
-			policy.ContextValue{Key: "aws:FederatedProvider", Value: partition.IAM(t.Account, "oidc-provider/"+t.Provider)},
-			policy.ContextValue{Key: t.Provider + ":sub", Value: t.Subject})
+		facts = append(facts, policy.ContextValue{Key: "aws:FederatedProvider", Value: partition.IAM(t.Account, "oidc-provider/"+t.Provider)})
 	}
 	return facts
 }

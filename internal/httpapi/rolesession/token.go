@@ -22,11 +22,10 @@ import (
 const Header = "X-Amz-Security-Token"
 
 const (
-	// MaxToken is the maximum length of an encoded token. It leaves room for the longest valid fields, and lets a
+	// maxToken is the maximum length of an encoded token. It leaves room for the longest valid fields, and lets a
 	// token fit in a cookie.
-	MaxToken = 1024
-	// MaxClaim is the maximum length in bytes of Token.Provider and of Token.Subject.
-	MaxClaim = 255
+	maxToken    = 1024
+	maxProvider = 255
 
 	format    = 1
 	maxRoleID = 32
@@ -44,8 +43,8 @@ type Token struct {
 	Name    string // see IsName
 	Issued  iam.Time
 	Expires iam.Time
-	// Provider and Subject are set for a web identity: the issuer's URL without its scheme, and the sub claim.
-	Provider, Subject string
+	// Provider is set for a web identity: the issuer's URL without its scheme.
+	Provider string
 
 	nonce [nonceSize]byte // gives sessions with equal fields different credentials
 }
@@ -55,13 +54,13 @@ var namePattern = regexp.MustCompile(`^[\w+=,.@-]{2,64}$`)
 // IsName reports whether name is a valid session name (STS API reference, RoleSessionName).
 func IsName(name string) bool { return namePattern.MatchString(name) }
 
-func (t *Token) texts() [5]*string {
-	return [...]*string{&t.Account, &t.RoleID, &t.Name, &t.Provider, &t.Subject}
+func (t *Token) texts() [4]*string {
+	return [...]*string{&t.Account, &t.RoleID, &t.Name, &t.Provider}
 }
 
 func (t *Token) isValid() bool {
 	return arns.IsAccountID(t.Account) && t.RoleID != "" && len(t.RoleID) <= maxRoleID && IsName(t.Name) &&
-		0 <= t.Issued && t.Issued < t.Expires && len(t.Provider) <= MaxClaim && len(t.Subject) <= MaxClaim
+		0 <= t.Issued && t.Issued < t.Expires && len(t.Provider) <= maxProvider
 }
 
 // encode returns a valid token as text that needs no escaping in a header or URL.
@@ -78,7 +77,7 @@ func (t *Token) encode() string {
 // Parse decodes a token without verifying it, so the result is only a claim. It reports false for any text that Issue
 // cannot have produced, such as a token of AWS.
 func Parse(text []byte) (Token, bool) {
-	if len(text) > MaxToken {
+	if len(text) > maxToken {
 		return Token{}, false
 	}
 	data, err := base64.RawURLEncoding.AppendDecode(nil, text)

@@ -10,7 +10,7 @@ const account = "111111111111"
 func longestToken() Token {
 	return Token{
 		Account: account, RoleID: strings.Repeat("R", maxRoleID), Name: strings.Repeat("n", 64), Issued: 1, Expires: 2,
-		Provider: strings.Repeat("p", MaxClaim), Subject: strings.Repeat("s", MaxClaim),
+		Provider: strings.Repeat("p", maxProvider),
 	}
 }
 
@@ -24,14 +24,14 @@ func TestLongestTokenKeepsItsFields(t *testing.T) {
 	if again, _ := Issue(want, "key"); again.KeyID == issued.KeyID || !IsKeyID([]byte(again.KeyID)) {
 		t.Errorf("got the key IDs %s and %s", issued, again)
 	}
-	want.Subject += "s"
+	want.Provider += "p"
 	if _, ok := Issue(want, "key"); ok {
-		t.Error("issued a token whose subject is too long")
+		t.Error("issued a token whose provider is too long")
 	}
 }
 
 func TestOversizedTokenIsNotDecoded(t *testing.T) {
-	text := []byte("AQ" + strings.Repeat("A", MaxToken+2))
+	text := []byte("AQ" + strings.Repeat("A", maxToken+2))
 	if allocations := testing.AllocsPerRun(1, func() { Parse(text) }); allocations > 0 {
 		t.Errorf("got %v allocations", allocations)
 	}

@@ -49,6 +49,11 @@ func (p Partition) IAM(account, resource string) string {
 	return "arn:" + p.String() + ":iam::" + account + ":" + resource
 }
 
+// Session returns the ARN of a session of a role.
+func (p Partition) Session(account, role, session string) string {
+	return "arn:" + p.String() + ":sts::" + account + ":assumed-role/" + role + "/" + session
+}
+
 // Root returns the ARN of an account's root user.
 func (p Partition) Root(account string) string { return p.IAM(account, "root") }
 

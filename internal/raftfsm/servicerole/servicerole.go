@@ -3,8 +3,9 @@
 package servicerole
 
 import (
+	"bytes"
+	"encoding/json"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -39,14 +40,16 @@ type Cache struct {
 }
 
 const (
-	maxCacheSize = 8 << 20 // bytes of policies, beyond which the cache is cleared
-	bytesPerStep = 1024    // sets the steps charged for parsing policies
+	maxCacheSize   = 8 << 20 // bytes of policies, which is three times what one role can have
+	evictionSample = 256
+	bytesPerStep   = 1024 // sets the steps charged for parsing policies
 )
 
 type role struct {
 	revision  uint64
 	partition arns.Partition
-	size      int
+	size      int // bytes of its policies, excluding the white space that parsing discards
+	steps     int // the cost of parsing
 	trust     *policy.Resource
 	identity  *policy.Identity
 }
@@ -58,17 +61,49 @@ func (c *Cache) parse(a *Assumption, r *iam.Role) *role {
 	if known != nil && known.revision == r.Revision && known.partition == a.Scope.Partition {
 		return known
 	}
-	parsed := &role{r.Revision, a.Scope.Partition, len(r.Trust), policy.RoleResource(a.Scope.Partition, r), policy.RoleIn(a.Scope.Partition, a.Identities, r)}
-	for _, p := range a.Identities.PoliciesOfRole(r) {
-		parsed.size += len(p.Document)
+	parsed := &role{
+		revision: r.Revision, partition: a.Scope.Partition,
+		trust: policy.RoleResource(a.Scope.Partition, r), identity: policy.RoleIn(a.Scope.Partition, a.Identities, r),
 	}
+	var compact bytes.Buffer
+	raw := 0
+	for _, p := range append(a.Identities.PoliciesOfRole(r), &iam.Policy{Document: r.Trust}) {
+		raw += len(p.Document)
+		_ = json.Compact(&compact, []byte(p.Document)) // nothing is kept of an invalid policy
+	}
+	parsed.size, parsed.steps = compact.Len(), raw/bytesPerStep
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.size += parsed.size; c.roles == nil || c.size > maxCacheSize {
-		c.roles, c.size = map[string]*role{}, parsed.size
+	if c.roles == nil {
+		c.roles = map[string]*role{}
 	}
-	c.roles[r.ID] = parsed
+	c.remove(r.ID)
+	for c.size+parsed.size > maxCacheSize && len(c.roles) > 0 {
+		c.remove(c.largest())
+	}
+	c.roles[r.ID], c.size = parsed, c.size+parsed.size
 	return parsed
+}
+
+// largest returns the ID of the largest of some arbitrary roles, so that large roles mostly displace each other.
+func (c *Cache) largest() (id string) {
+	seen := 0
+	for other, r := range c.roles {
+		if id == "" || r.size > c.roles[id].size {
+			id = other
+		}
+		if seen++; seen == evictionSample {
+			break
+		}
+	}
+	return id
+}
+
+func (c *Cache) remove(id string) {
+	if r := c.roles[id]; r != nil {
+		c.size -= r.size
+		delete(c.roles, id)
+	}
 }
 
 // Assume decides whether the role exists in the source's account, and trusts the service.
@@ -84,29 +119,13 @@ func (c *Cache) assume(a *Assumption) (*policy.Identity, Result) {
 		return nil, Result{Denial: "the role " + a.RoleARN + " does not exist"}
 	}
 	r := c.parse(a, stored)
-	result := Result{Steps: r.size / bytesPerStep}
-	for _, arn := range trustedSources(a.SourceARN) {
-		decision, steps := r.trust.DecideService("sts:AssumeRole", arn, a.Now)
-		result.Steps += steps
-		if decision == policy.Allow {
-			return r.identity.InSession(source.Service), result
-		} else if decision == policy.Deny {
-			break
-		}
+	decision, steps := r.trust.DecideService("sts:AssumeRole", a.SourceARN, a.Now)
+	result := Result{Steps: r.steps + steps}
+	if decision == policy.Allow {
+		return r.identity.InSession(source.Service), result
 	}
 	result.Denial = "the role " + a.RoleARN + " does not trust " + source.Service + "." + arns.Default.Domain()
 	return nil, result
-}
-
-// trustedSources returns the values of aws:SourceArn to try. For a schedule, AWS supplies its group, but policies that
-// name the schedule are common.
-func trustedSources(arn string) []string {
-	prefix, groupAndName, isSchedule := strings.Cut(arn, ":schedule/")
-	if !isSchedule {
-		return []string{arn}
-	}
-	group, _, _ := strings.Cut(groupAndName, "/")
-	return []string{prefix + ":schedule-group/" + group, arn}
 }
 
 // Decide assumes the role, and authorizes the actions on a resource as it would those of a user. facts, which may be

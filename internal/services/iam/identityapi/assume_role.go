@@ -4,10 +4,9 @@ import (
 	"regexp"
 
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/rolespec"
 )
-
-// maxChainedSeconds limits a session that another session requests (IAM user guide, "Role chaining").
-const maxChainedSeconds = 3600
 
 // The format of ExternalId (STS API reference, AssumeRole).
 const maxExternalID = 1224
@@ -22,15 +21,33 @@ func assumeRole(r *request) error {
 	if err != nil {
 		return err
 	}
-	if r.Enforced() {
-		if err := r.Authorize("sts:AssumeRole", s.resource(r.Settings.Partition), nil); err != nil {
-			return err
-		}
+	if err := r.CountSession(r.Caller.Account); err != nil {
+		return err
 	}
-	if r.Caller.IsSession() && s.seconds > maxChainedSeconds {
+	if err := s.catchUp(r); err != nil {
+		return err
+	}
+	if err := authorizeAssumeRole(r, &s); err != nil {
+		return err
+	}
+	if r.Caller.IsSession() && s.seconds > rolespec.DefaultSession {
 		return errValidation.With("The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.")
 	}
 	return issueSession(r, s)
+}
+
+// authorizeAssumeRole gives a caller of another account neither the reason for a denial nor the role's own ARN, because
+// both would reveal whether the role exists.
+func authorizeAssumeRole(r *request, s *sessionRequest) error {
+	if !r.Enforced() {
+		return nil
+	}
+	err := r.Authorize("sts:AssumeRole", s.resource(r.Settings.Partition), nil)
+	if err != nil && s.account != r.Caller.Account {
+		return awsapi.AccessDenied.With("User: " + r.Caller.ARN(r.Settings.Partition) + " is not authorized to perform: sts:AssumeRole on resource: " +
+			s.arn + ". The role must exist, and both its trust policy and the caller's policies must allow the action.")
+	}
+	return err
 }
 
 // checkAssumeRoleParameters checks the parameters that only AssumeRole has. Policies could depend on the unsupported

@@ -2,7 +2,6 @@ package identityapi
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 
 	"holdfast.internal/cluster/keyring"
@@ -53,14 +52,9 @@ func runIAM(r *request, a iamapi.Action) error {
 	if broker.Settings().Access != r.Settings.Access {
 		return raftfsm.ErrOutdated
 	}
-	version := broker.Settings().Version
-	if version < a.Since {
-		return awsapi.Unavailable.With(fmt.Sprintf("The IAM action %s requires state version %d, and the cluster is at version %d. "+
-			"Upgrade every member of the cluster.", a.Name, a.Since, version))
-	}
 	call := iamapi.Request{
 		In: r.In, Out: r.Out, Region: r.Settings.Region, Partition: r.Settings.Partition, Account: r.Caller.Account,
-		Identities: identities, StateVersion: version, Keyring: broker.Keyring(), Gateway: iamGateway{r},
+		Identities: identities, StateVersion: broker.Settings().Version, Keyring: broker.Keyring(), Gateway: iamGateway{r},
 	}
 	call.Caller, call.BySession = r.Identity().Name, r.Caller.IsSession()
 	return iamError(a.Run(call))

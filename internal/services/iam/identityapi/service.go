@@ -1,17 +1,30 @@
 // Package identityapi serves IAM and STS over the Query protocol. The IAM actions are implemented in httpapi/iamapi.
 //
-// The package has no test files. The tests of httpapi cover it, and jepsen/conformance covers GetCallerIdentity.
+// The package has no test files. The tests of httpapi and internal/services cover it.
 package identityapi
 
 import (
+	"context"
 	"strings"
 
+	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/audit"
 	"holdfast.internal/httpapi/wire"
+	"holdfast.internal/iam"
+	"holdfast.internal/internal/cluster/oidc"
 	"holdfast.internal/internal/httpapi/awsapi"
 )
 
 type request = awsapi.Request
+
+// clusterMember is what STS uses of a broker besides awsapi.State. It is optional, because that interface is part of
+// httpapi.Broker, whose existing implementations must still compile.
+type clusterMember interface {
+	IssuerKeys(context.Context, *iam.OIDCProvider, *oidc.Token) ([]iam.OIDCKey, error)
+	MembersWithoutMasterKey(ctx context.Context, fingerprint string) []string
+}
+
+var _ clusterMember = (*cluster.Node)(nil)
 
 func newService(name, version, namespace string, actions []awsapi.Action) *awsapi.Service {
 	return &awsapi.Service{
@@ -48,6 +61,8 @@ func matchQuery(r *request, m awsapi.Match) awsapi.Match {
 
 func auditCollections(_ *request, p awsapi.Parameters, _ string) []audit.Resource {
 	p.Map("tags", wire.Map{Query: "Tags", Entry: "member", Key: "Key", Value: "Value"})
+	p.Map("inlinePolicies", wire.Map{Query: "InlinePolicies", Entry: "member", Key: "Key", Value: "Value"})
+	p.List("policyArns", wire.List{Query: "PolicyArns", Member: "member"})
 	p.List("clientIDList", wire.List{Query: "ClientIDList", Member: "member"})
 	p.List("tagKeys", wire.List{Query: "TagKeys", Member: "member"})
 	return nil

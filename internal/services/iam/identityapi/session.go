@@ -1,31 +1,20 @@
 package identityapi
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"time"
 
-	"holdfast.internal/cluster"
 	"holdfast.internal/httpapi/wire"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/rolespec"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
-)
-
-// sessionsVersion is the state version that introduced sessions.
-const sessionsVersion = 6
-
-// The limits of DurationSeconds (STS API reference, AssumeRole).
-const (
-	minSessionSeconds     = 900
-	defaultSessionSeconds = 3600
-	maxSessionSeconds     = 43_200
 )
 
 // uncheckedRoleID is the role ID in the sessions of a role that does not exist, which only open access issues.
@@ -41,9 +30,9 @@ type sessionRequest struct {
 	arn, account, roleName string
 	name                   string
 	seconds                int64
-	provider, subject      string // see rolesession.Token
+	provider               string // see rolesession.Token
 
-	// identities is current as of the request. Authorize the request against it, and against role.
+	// Authorize the request against identities and role, which may be stale until catchUp.
 	identities *iam.State
 	role       *iam.Role // nil if the role does not exist
 }
@@ -54,14 +43,25 @@ func readSessionRequest(r *request) (s sessionRequest, err error) {
 	if err := s.read(r); err != nil {
 		return s, err
 	}
-	if s.identities, err = r.State.CurrentIdentities(r.Context()); err != nil {
-		return s, err
+	s.lookUp(r.State.Identities())
+	return s, r.RequireVersion(rolespec.Version)
+}
+
+func (s *sessionRequest) lookUp(identities *iam.State) {
+	s.identities, s.role = identities, identities.RoleByARN(s.arn)
+}
+
+// catchUp looks up the role again, in a state that has every change committed before the request.
+func (s *sessionRequest) catchUp(r *request) error {
+	identities, err := r.State.CurrentIdentities(r.Context())
+	if err != nil {
+		return err
 	}
-	if now := r.State.Settings(); now.Access != r.Settings.Access || now.Version != r.Settings.Version {
-		return s, raftfsm.ErrOutdated
+	if r.State.Settings().Access != r.Settings.Access {
+		return raftfsm.ErrOutdated
 	}
-	s.role = s.identities.RoleByARN(s.arn)
-	return s, r.RequireVersion(sessionsVersion)
+	s.lookUp(identities)
+	return nil
 }
 
 // read quotes no values in its errors, because a misplaced parameter could be a token.
@@ -70,7 +70,7 @@ func (s *sessionRequest) read(r *request) error {
 	s.name, _ = r.In.Text("RoleSessionName")
 	var given bool
 	if s.seconds, given = r.In.Int("DurationSeconds"); !given {
-		s.seconds = defaultSessionSeconds
+		s.seconds = rolespec.DefaultSession
 	}
 	inline, _ := r.In.Text("Policy")
 	managed, _ := r.In.Structs(wire.List{Query: "PolicyArns", Member: "member"})
@@ -84,16 +84,15 @@ func (s *sessionRequest) read(r *request) error {
 		return errValidation.With("RoleArn must be the ARN of a role, such as " + r.Settings.Partition.IAM(r.Settings.Account, "role/NAME") + ".")
 	case !rolesession.IsName(s.name):
 		return errValidation.With("RoleSessionName must have 2 to 64 letters, digits or characters of _+=,.@-")
-	case s.seconds < minSessionSeconds || s.seconds > maxSessionSeconds:
-		return errValidation.With(fmt.Sprintf("DurationSeconds must be from %d to %d.", minSessionSeconds, maxSessionSeconds))
+	case s.seconds < rolespec.MinSession || s.seconds > rolespec.MaxSession:
+		return errValidation.With(fmt.Sprintf("DurationSeconds must be from %d to %d.", rolespec.MinSession, rolespec.MaxSession))
 	case inline != "" || len(managed) > 0: // ignoring them would grant more than the caller intended
 		return errValidation.With("Holdfast does not support session policies (Policy and PolicyArns). Create a role with fewer permissions instead.")
 	}
 	return nil
 }
 
-// resource returns the role with its trust policy. A missing role trusts nobody, so a denial does not reveal whether
-// the role exists.
+// resource returns the role with its trust policy. A missing role trusts nobody.
 func (s *sessionRequest) resource(partition arns.Partition) *policy.Resource {
 	if s.role == nil {
 		return &policy.Resource{ARN: partition.Normalize(s.arn), Account: s.account}
@@ -109,11 +108,11 @@ func (s *sessionRequest) resource(partition arns.Partition) *policy.Resource {
 func issueSession(r *request, s sessionRequest) (err error) {
 	now := r.State.Now()
 	t := rolesession.Token{
-		Account: s.account, RoleID: uncheckedRoleID, Name: s.name, Provider: s.provider, Subject: s.subject,
+		Account: s.account, RoleID: uncheckedRoleID, Name: s.name, Provider: s.provider,
 		Issued: now, Expires: (now/1000 + iam.Time(s.seconds)) * 1000, // the response has whole seconds
 	}
 	if s.role != nil {
-		t.RoleID = s.role.ID
+		t.RoleID, s.roleName = s.role.ID, s.role.Name
 	}
 	var key string
 	switch {
@@ -130,7 +129,7 @@ func issueSession(r *request, s sessionRequest) (err error) {
 	}
 	credentials, ok := rolesession.Issue(t, key)
 	if !ok {
-		return errValidation.With(fmt.Sprintf("The issuer and the subject of a web identity can each have at most %d bytes.", rolesession.MaxClaim))
+		return errValidation.With("The URL of the OpenID Connect provider is too long for a session token.")
 	}
 	r.Out.OpenMember("Credentials")
 	r.Out.Text("AccessKeyId", credentials.KeyID)
@@ -140,7 +139,7 @@ func issueSession(r *request, s sessionRequest) (err error) {
 	r.Out.CloseMember("Credentials")
 	r.Out.OpenMember("AssumedRoleUser")
 	r.Out.Text("AssumedRoleId", t.RoleID+":"+s.name)
-	r.Out.Text("Arn", "arn:"+r.Settings.Partition.String()+":sts::"+s.account+":assumed-role/"+s.roleName+"/"+s.name)
+	r.Out.Text("Arn", r.Settings.Partition.Session(s.account, s.roleName, s.name))
 	r.Out.CloseMember("AssumedRoleUser")
 	return nil
 }
@@ -151,7 +150,7 @@ func addSessionKey(r *request, s sessionRequest) error {
 	if err := checkFirstSecret(r, s.identities); err != nil {
 		return err
 	}
-	sealed, err := r.State.Keyring().Seal(s.identities, iam.SessionKeyID(s.role.ID), rolesession.NewKey())
+	sealed, err := r.State.Keyring().Seal(s.identities, rolespec.SessionKeyID(s.role.ID), rolesession.NewKey())
 	if err != nil {
 		return errSealedSessionKey
 	}
@@ -162,13 +161,6 @@ func addSessionKey(r *request, s sessionRequest) error {
 	}
 	return iamError(err)
 }
-
-// clusterMember is optional for a broker, so that existing implementations of that interface still compile.
-type clusterMember interface {
-	MembersWithoutMasterKey(ctx context.Context, fingerprint string) []string
-}
-
-var _ clusterMember = (*cluster.Node)(nil)
 
 // checkFirstSecret fails if a session key would be the cluster's first secret, and encrypted with a master key that
 // has not reached every member yet. Those members would stop serving.

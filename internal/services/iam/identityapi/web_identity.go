@@ -1,14 +1,12 @@
 package identityapi
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"time"
 
-	"holdfast.internal/cluster"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/cluster/oidc"
 	"holdfast.internal/internal/httpapi/awsapi"
@@ -21,13 +19,6 @@ var (
 	errExpiredToken = awsapi.Error{Code: "ExpiredTokenException", Status: http.StatusBadRequest}
 	errNoIssuerKeys = awsapi.Error{Code: "IDPCommunicationError", Status: http.StatusBadRequest}
 )
-
-// keySource is optional for a broker, like clusterMember. Without it, only stored keys verify tokens.
-type keySource interface {
-	IssuerKeys(context.Context, *iam.OIDCProvider, *oidc.Token) ([]iam.OIDCKey, error)
-}
-
-var _ keySource = (*cluster.Node)(nil)
 
 // webIdentity is a verified token that a role's trust policy admits.
 type webIdentity struct {
@@ -45,33 +36,32 @@ func assumeRoleWithWebIdentity(r *request) error {
 	if err != nil {
 		return r.RejectCredential(err)
 	}
-	local := sessionRequest{identities: r.State.Identities()}
-	if err := local.read(r); err != nil {
-		return r.RejectCredential(err)
-	}
-	if err := r.RequireVersion(sessionsVersion); err != nil {
+	s, err := readSessionRequest(r)
+	if err != nil {
 		return r.RejectCredential(err)
 	}
 	var who webIdentity
 	if r.Enforced() {
-		local.role = local.identities.RoleByARN(local.arn)
-		if who, err = admit(r, &local, text); err != nil {
+		if who, err = admit(r, &s, text); err != nil {
 			return r.RejectCredential(err)
 		}
 	}
-	s, err := readSessionRequest(r)
-	switch {
+	if err := r.CountSession(s.account); err != nil {
+		return err
+	}
+	admitted := s.identities.Revision()
+	switch err := s.catchUp(r); {
 	case err != nil:
 		return err
 	case !r.Enforced():
 		return issueSession(r, s)
-	case s.identities.Revision() != local.identities.Revision():
+	case s.identities.Revision() != admitted:
 		if who, err = admit(r, &s, text); err != nil {
 			return r.RejectCredential(err)
 		}
 	}
 	r.AllowByToken()
-	s.provider, s.subject = who.provider.Name, who.Subject
+	s.provider = who.provider.Name
 	if err := issueSession(r, s); err != nil {
 		return err
 	}
@@ -111,11 +101,11 @@ func verifyWebToken(r *request, s *sessionRequest, text string) (who webIdentity
 		return who, err
 	}
 	if who.provider = s.identities.OIDCProvider(s.account, token.Provider()); who.provider == nil {
-		return who, oidc.ErrSignature // as for a forgery, so that the error does not reveal the account's providers
+		return who, oidc.ErrSignature
 	}
 	keys := who.provider.Keys
-	if source, ok := r.State.(keySource); ok {
-		if keys, err = source.IssuerKeys(r.Context(), who.provider, token); err != nil {
+	if member, ok := r.State.(clusterMember); ok && len(keys) == 0 {
+		if keys, err = member.IssuerKeys(r.Context(), who.provider, token); err != nil {
 			return who, err
 		}
 	}
