@@ -65,11 +65,22 @@ func (a *applier) inlinePolicies(r *role) map[string]string {
 	return policies
 }
 
-func (c policyChange) isGrant() bool { return strings.HasPrefix(c.Name, inlinePrefix+grantPrefix) }
+// keepOldGrants splits the removals of grants from the other differences of inline policies, and adds those grants to
+// policies.
+func keepOldGrants(found []Difference, policies map[string]string) (others, removals []Difference) {
+	for _, d := range found {
+		if name := strings.TrimPrefix(d.Name, inlinePrefix); d.To == "" && strings.HasPrefix(name, grantPrefix) {
+			policies[name], removals = d.From, append(removals, d)
+		} else {
+			others = append(others, d)
+		}
+	}
+	return others, removals
+}
 
 // removeOldGrants waits until all functions have changed, because until then any of them may have the role, and send to
 // its old destinations.
-func (a *applier) removeOldGrants(ctx context.Context, _ *role, o *outcome) error {
+func (a *applier) removeOldGrants(ctx context.Context, r *role, o *outcome) error {
 	if len(o.oldGrants) == 0 {
 		return nil
 	}
@@ -77,7 +88,8 @@ func (a *applier) removeOldGrants(ctx context.Context, _ *role, o *outcome) erro
 		return err
 	}
 	for ; len(o.oldGrants) > 0; o.oldGrants = o.oldGrants[1:] {
-		if err := a.changePolicy(ctx, o, o.oldGrants[0]); err != nil {
+		in := r.parameters("PolicyName", strings.TrimPrefix(o.oldGrants[0].Name, inlinePrefix))
+		if err := a.write(o, o.oldGrants[:1], func() error { return ignoreNoSuchEntity(a.IAM(ctx, "DeleteRolePolicy", in, nil)) }); err != nil {
 			return err
 		}
 	}
