@@ -66,7 +66,7 @@ func (v *request) renderPublish(p publishView) error {
 	if p.DryRun {
 		title = "Dry run"
 	}
-	p.Form, p.Key = v.httpRequest.PostForm, v.keyAfter(p.Problem)
+	p.Form, p.Key = v.httpRequest.PostForm, v.keptKey()
 	page := p.subview("publish.html", title, p)
 	page.Status = status
 	return v.render(page)

@@ -24,7 +24,7 @@ func (v *request) showSend(problem error) error {
 	} else if err != nil {
 		return err
 	}
-	c.Problem, c.Key = problem, v.keyAfter(problem)
+	c.Problem, c.Key = problem, v.keptKey()
 	return v.renderWrite("send.html", "Send message", sendForm{c, sqs.IsFIFO(c.Queue.Name), v.httpRequest.PostForm}, problem)
 }
 

@@ -31,6 +31,15 @@ func TestMessageSurvivesAnUnknownOutcome(t *testing.T) {
 	}
 }
 
+func TestRejectedMessageKeepsItsIdempotencyKey(t *testing.T) { // an earlier attempt may have had an unknown outcome
+	s := newSite(t)
+	s.sns("CreateTopic", "Name", "news")
+	for _, path := range []string{s.queue("orders").page + "/send", newsPath + "/publish"} {
+		form := s.get(path)
+		s.submit(form, "attributes", "invalid").want(400, regexp.MustCompile(`name="key" value="\w+"`).FindString(form.HTML))
+	}
+}
+
 func TestBackpressureIsExplained(t *testing.T) {
 	t.Parallel()
 	var full atomic.Bool

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
@@ -46,14 +47,9 @@ func (v *request) renderWrite(template, title string, data any, problem error) e
 // fields, not just the random one, because a user who goes back, edits and resubmits intends a new change.
 func formKey(form url.Values) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(form.Encode()))) }
 
-// keyAfter returns the random part of the idempotency key for a form that is shown with problem. It stays the same
-// after a server error, so that submitting the form again is a retry and not a second change.
-func (v *request) keyAfter(problem error) string {
-	if statusOf(problem) >= http.StatusInternalServerError {
-		return v.httpRequest.PostForm.Get("key")
-	}
-	return rand.Text()
-}
+// keptKey returns the random part of the idempotency key for a form. It stays the same when the form is shown again,
+// even after a rejection, because an earlier attempt may have had an unknown outcome.
+func (v *request) keptKey() string { return cmp.Or(v.httpRequest.PostForm.Get("key"), rand.Text()) }
 
 // write calls a route with the form's idempotency key and preconditions, and returns the index of its log entry.
 func (v *request) write(method, route string, in, out any) (index string, err error) {
