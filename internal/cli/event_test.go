@@ -196,7 +196,7 @@ func TestScheduleListAndPageMarkAPlaceholderRole(t *testing.T) {
 	t.Parallel()
 	b := serveEvents(t)
 	b.schedule("once", "2000", ordersQueue)
-	checkSaid(t, b.await("dead-lettered", "schedule", "list"), "  any (placeholder)", "role: arn:aws:iam::000000000000:role/any (placeholder)")
+	checkSaid(t, b.await("dead-lettered", "schedule", "list"), "  (placeholder)", "role: (placeholder)")
 	checkSaid(t, get(t, http.DefaultClient, b.Admin+"/console/schedules", http.StatusOK), "role/any</code>", ">placeholder</span>")
 }
 

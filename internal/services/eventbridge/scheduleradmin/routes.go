@@ -71,8 +71,9 @@ func (s *service) describe(r *http.Request, sc *inspectedSchedule) Schedule {
 		return d
 	}
 	d.Expression, d.TimeZone, d.Target = sc.Expression, sc.Zone, sc.condition.Describe(s.port, r)
-	if d.Target.RoleARN == "" { // every schedule names a role
-		d.Target.RoleARN, d.Target.RoleIsPlaceholder = s.placeholderRole(&sc.Schedule), true
+	d.Target.RoleIsPlaceholder = d.Target.RoleARN == "" // every schedule names a role
+	if d.Target.RoleIsPlaceholder && r.FormValue("prefix") == sc.Name {
+		d.Target.RoleARN = s.placeholderRole(&sc.Schedule)
 	}
 	d.StartMS, d.EndMS = int64(sc.Start), int64(sc.End)
 	switch {
@@ -93,7 +94,8 @@ func (s *service) describe(r *http.Request, sc *inspectedSchedule) Schedule {
 	return d
 }
 
-// placeholderRole returns the RoleArn in a schedule's stored details, or "" if this node cannot read them.
+// placeholderRole returns the RoleArn in a schedule's stored details, or "" if this node cannot read them. That may
+// take a disk read, which is too slow for a whole list.
 func (s *service) placeholderRole(sc *scheduler.Schedule) string {
 	var fetch raftfsm.Fetch
 	var found bool
