@@ -246,8 +246,9 @@ func (s *Server) Abort() {
 	s.cancel() // only after closeAll, so that handlers woken by the cancellation cannot respond
 }
 
-// Call serves a request for any service but IAM and STS in-process, with the validation, authorization and audit of the
-// API port. It fails only if it cannot read the request body; an API error is a response.
+// Call serves a request in-process, with the validation, authorization and audit of the API port. Of IAM and STS, it
+// serves only IAM's role actions and ListPolicies. It fails only if it cannot read the request body; an API error is a
+// response.
 // The caller must close the response's body, which is charged to the response budget until then.
 func (s *Server) Call(in *http.Request, as Principal) (*http.Response, error) {
 	return s.api.Call(in, as)

@@ -69,7 +69,7 @@ func (r *Registry) add(s *fsm.Service, i int) error {
 	case r.outcomes.of(s.PanicError) == nil:
 		return errors.New("its PanicError has no kind")
 	}
-	for _, t := range s.ResourceTypes {
+	for t := range s.ResourceTypes {
 		if owner := r.owners[t]; owner != nil {
 			return fmt.Errorf("resource type %d belongs to %s", t, owner.Name)
 		}

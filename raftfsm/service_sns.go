@@ -76,7 +76,7 @@ var SNS = &fsm.Service{
 		fsm.KindOf(33, "RetryJobsResult", retryJobsResultFields).Since(2),
 	},
 	Errors:        []fsm.Kind{fsm.ErrorKindOf(252, "TopicError", topicErrorFields)},
-	ResourceTypes: []fsm.ResourceType{fsm.Topic},
+	ResourceTypes: map[fsm.ResourceType]uint32{fsm.Topic: 1},
 	PanicError:    &sns.Error{Code: sns.InternalError, Reason: sns.ReasonPanicked},
 	Describe:      describeTopicCommand,
 	New:           func() fsm.State { return topicState{sns.New()} },

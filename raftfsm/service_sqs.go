@@ -64,7 +64,7 @@ var SQS = &fsm.Service{
 		fsm.KindOf(13, "UnparkGroupsResult", unparkGroupsResultFields),
 	},
 	Errors:        []fsm.Kind{fsm.ErrorKindOf(255, "QueueError", errorFields)},
-	ResourceTypes: []fsm.ResourceType{fsm.Queue},
+	ResourceTypes: map[fsm.ResourceType]uint32{fsm.Queue: 1},
 	PanicError:    &errPanicked,
 	Describe:      describeQueueCommand,
 	New:           func() fsm.State { return queueState{sqs.New()} },

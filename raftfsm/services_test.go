@@ -54,7 +54,7 @@ func timerService() *fsm.Service {
 		},
 		Results:       []fsm.Kind{fsm.KindOf(200, "Timer", timerFields)},
 		Errors:        []fsm.Kind{fsm.ErrorKindOf(201, "TimerError", func(f *fields.Walk, e timerError) timerError { return timerError{f.Text(e.Reason)} })},
-		ResourceTypes: []fsm.ResourceType{timerType},
+		ResourceTypes: map[fsm.ResourceType]uint32{timerType: 5},
 		PanicError:    &timerError{"panicked"},
 		Describe: func(c any) fsm.CommandInfo {
 			if set, ok := c.(setTimer); ok {
@@ -331,7 +331,7 @@ func TestNewRegistryRejectsConflicts(t *testing.T) {
 		"kind number 120 is reserved":     func(s *fsm.Service) { s.Commands[0].Number = kindGuard },
 		"kind number 251 is reserved":     func(s *fsm.Service) { s.Errors[0].Number = outcomeOutdated },
 		"snapshot section, is already in": func(s *fsm.Service) { s.Name = "sns" },
-		"resource type 1 belongs to sns":  func(s *fsm.Service) { s.ResourceTypes[0] = fsm.Topic },
+		"resource type 1 belongs to sns":  func(s *fsm.Service) { s.ResourceTypes[fsm.Topic] = 5 },
 		"must be at least 5":              func(s *fsm.Service) { s.Since = 4 },
 		"PanicError has no kind":          func(s *fsm.Service) { s.PanicError = errors.New("unknown") },
 	} {

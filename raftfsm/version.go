@@ -78,8 +78,9 @@ func (m *Machine) InForce(c Command) error {
 		return tooNew("this change", d.Since)
 	}
 	for i := 0; premises != nil && i < len(premises.Resources); i++ {
-		if s := m.services.owners[premises.Resources[i].Key.ID().Type]; s != nil && s.Since > version {
-			return tooNew("service "+s.Name, s.Since)
+		t := premises.Resources[i].Key.ID().Type
+		if s := m.services.owners[t]; s != nil && s.ResourceTypes[t] > version {
+			return tooNew("this resource of the service "+s.Name, s.ResourceTypes[t])
 		}
 	}
 	return nil

@@ -45,17 +45,15 @@ var targetRules = []struct {
 }{
 	{targetDenied, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Denied && !t.Idle }, (*Report).describeDenied},
 	{targetDenied, withDenial(target.Denied), describeDenial(target.Denied)},
-	{targetDenied, withDeniedRole, (*Report).describeDeniedRole},
-	{targetDenied, withDeniedInvocation, (*Report).describeDeniedInvocation},
+	{targetDenied, withAccessDenied, (*Report).describeAccessDenied},
+	{denyNotApplied, withDenial(target.Unenforced), describeDenial(target.Unenforced)},
 	{denyNotApplied, withDenial(target.Exempt), describeDenial(target.Exempt)},
-	{targetGone, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Gone && inUse(t) }, (*Report).describeGone},
-	{deadLetterQueueGone, func(t *targetfacts.Target) (string, bool) { return t.DeadLetterARN, t.DeadLetterGone && inUse(t) }, (*Report).describeDeadLetterGone},
+	{targetGone, func(t *targetfacts.Target) (string, bool) { return t.ARN, t.Gone && t.InUse() }, (*Report).describeGone},
+	{deadLetterQueueGone, func(t *targetfacts.Target) (string, bool) { return t.DeadLetterARN, t.DeadLetterGone && t.InUse() }, (*Report).describeDeadLetterGone},
 	{targetPaused, func(t *targetfacts.Target) (string, bool) { return "", t.Paused }, (*Report).describePaused},
 	{targetFailing, func(t *targetfacts.Target) (string, bool) { return t.ARN, isFailing(t) }, (*Report).describeFailing},
 	{noTargetDeadLetterQueue, func(t *targetfacts.Target) (string, bool) { return "", t.DeadLetterARN == "" && !t.Idle }, (*Report).describeNoDeadLetterQueue},
 }
-
-func inUse(t *targetfacts.Target) bool { return !t.Idle || t.Pending > 0 }
 
 func isFailing(t *targetfacts.Target) bool {
 	return !t.Paused && t.Pending > 0 && t.Failures >= failingAttempts
@@ -96,28 +94,19 @@ func (*Report) describeDenied(sh shell, _ sns.TopicKey, t *targetfacts.Target) (
 		"Allow sqs:SendMessage for the service events.amazonaws.com with the aws:SourceArn %s.", queue, t.SourceARN), sh.on("queue", "show", queue)
 }
 
-func withDeniedRole(t *targetfacts.Target) (string, bool) {
-	if !t.RoleDenied {
+func withAccessDenied(t *targetfacts.Target) (string, bool) {
+	if !t.AccessDenied {
 		return "", false
 	}
-	return t.RoleARN + " " + t.ARN, inUse(t)
+	return t.RoleARN + " " + t.DeniedARN, t.InUse()
 }
 
-func (*Report) describeDeniedRole(sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
-	return fmt.Sprintf("Deliveries to %s fail, because %s. Change the role or its policies, or give the target another role.", t.ARN, t.RoleDenial),
-		sh.listTargets(SubjectOfSource(t.SourceARN))
-}
-
-func withDeniedInvocation(t *targetfacts.Target) (string, bool) {
-	if !t.InvocationDenied {
-		return "", false
+func (*Report) describeAccessDenied(sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
+	result, command := "fail", sh.listTargets(SubjectOfSource(t.SourceARN))
+	if d := target.ParseDestination(t.DeniedARN); d.Kind == target.Function {
+		result, command = "wait, and fail at their maximum age", sh.on("function", "show", d.Name)
 	}
-	return "invoke " + t.RoleARN + " " + t.ARN, inUse(t)
-}
-
-func (*Report) describeDeniedInvocation(sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
-	return fmt.Sprintf("Deliveries to %s wait, and fail at their maximum age, because %s", t.ARN, t.InvocationDenial),
-		sh.on("function", "show", target.ParseDestination(t.ARN).Name)
+	return fmt.Sprintf("Deliveries to %s %s, because %s", t.DeniedARN, result, t.AccessDenial), command
 }
 
 // deniedBy returns the ARN of the destination, or else of the dead-letter queue, whose policy has a Deny with the given
@@ -135,7 +124,7 @@ func deniedBy(t *targetfacts.Target, effect target.Denial) string {
 func withDenial(effect target.Denial) func(*targetfacts.Target) (string, bool) {
 	return func(t *targetfacts.Target) (string, bool) {
 		arn := deniedBy(t, effect)
-		return "deny " + arn, arn != "" && inUse(t)
+		return "deny " + arn, arn != "" && t.InUse()
 	}
 }
 
@@ -149,7 +138,7 @@ func describeDenial(effect target.Denial) func(*Report, shell, sns.TopicKey, *ta
 		case t.Denial != effect:
 			noun, result = "dead-letter queue", "Failed deliveries are lost."
 		}
-		if result += " Remove the Deny, or change the target."; effect == target.Exempt {
+		if result += " Remove the Deny, or change the target."; effect != target.Denied {
 			result = target.ExemptionText("target", r.facts.AccessEnforced, r.facts.StateVersion >= semantics.DenyVersion)
 		}
 		return fmt.Sprintf("The policy of the %s %q explicitly denies the %s. %s", noun, d.Name, SubjectOfSource(t.SourceARN).Type, result), command
@@ -165,7 +154,7 @@ func (r *Report) describeGone(sh shell, _ sns.TopicKey, t *targetfacts.Target) (
 	case target.Topic:
 		noun, command = "topic", sh.on("topic", "create", d.Name)
 	case target.Function:
-		noun, fix, command = "function", "Add the function in the console or the lambda setting", sh.holdfast("function", "list")
+		noun, fix, command = "function", "Bind it to a URL (holdfast function bind)", sh.holdfast("function", "list")
 	}
 	return fmt.Sprintf("The target %s %q does not exist, so deliveries to it fail. %s, or change the target.", noun, d.Name, fix), command
 }

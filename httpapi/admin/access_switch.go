@@ -5,6 +5,9 @@ import (
 	"net/http"
 	"strings"
 
+	"holdfast.internal/internal/httpapi/adminapi"
+	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/trouble/targetfacts"
 	"holdfast.internal/raftfsm"
 )
 
@@ -20,18 +23,10 @@ type AccessEffects struct {
 	Policies   []string          `json:"queues_with_policies"`         // each as ACCOUNT/NAME
 	Disabled   []string          `json:"disabled_resources,omitempty"` // ARNs of resources that would be disabled
 
-	DeniedTargets []DeniedTarget `json:"denied_targets,omitempty"`
-	// TargetsIncomplete means that there are too many rules or schedules to check them all for DeniedTargets.
+	// Denied lists, each as "ARN to ARN: cause", the deliveries that a policy or a role would stop.
+	Denied []string `json:"denied_deliveries,omitempty"`
+	// TargetsIncomplete means that there are too many rules or schedules to check them all for Denied.
 	TargetsIncomplete bool `json:"targets_incomplete,omitempty"`
-	// DeniedInvocations lists, each as "ARN: cause", the subscriptions, targets and mappings whose function would not be invoked.
-	DeniedInvocations []string `json:"denied_invocations,omitempty"`
-}
-
-// DeniedTarget is the target of a rule or schedule whose role could not deliver if access were enforced.
-type DeniedTarget struct {
-	SourceARN string `json:"source_arn"` // ARN of the rule or schedule
-	ARN       string `json:"arn"`
-	Reason    string `json:"reason"`
 }
 
 // StoppedDelivery is a delivery route that enforcing access would stop, because its target queue has no policy.
@@ -49,27 +44,40 @@ func (s *server) getAccessEffects(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if !effects.Enforced {
-		s.addDeniedTargets(&effects)
+		s.addDenied(&effects)
 	}
 	s.respond(w, effects)
 }
 
-// addDeniedTargets uses the health check's facts, which are read in steps, because there may be a million schedules.
-func (s *server) addDeniedTargets(effects *AccessEffects) {
+// addDenied uses the health check's facts, which are read in steps, because there may be a million schedules.
+func (s *server) addDenied(effects *AccessEffects) {
 	facts := s.stateFacts(s.Node.Now())
 	for _, part := range s.parts {
 		if part.Denied != nil {
-			effects.DeniedInvocations = append(effects.DeniedInvocations, part.Denied(&facts)...)
+			effects.Denied = append(effects.Denied, part.Denied(&facts)...)
 		}
 	}
 	for _, g := range facts.Targets {
 		effects.TargetsIncomplete = effects.TargetsIncomplete || g.Incomplete
-		for _, t := range g.Targets {
-			if t.RoleDenial != "" && !t.Idle {
-				effects.DeniedTargets = append(effects.DeniedTargets, DeniedTarget{t.SourceARN, t.ARN, t.RoleDenial})
+		for i := range g.Targets {
+			if t := &g.Targets[i]; t.InUse() {
+				effects.Denied = append(effects.Denied, wouldBeDenied(t)...)
 			}
 		}
 	}
+}
+
+func wouldBeDenied(t *targetfacts.Target) (lines []string) {
+	if t.AccessDenial != "" {
+		lines = append(lines, adminapi.DeniedDelivery(t.SourceARN, t.DeniedARN, t.AccessDenial))
+	}
+	if t.Denial == target.Unenforced {
+		lines = append(lines, adminapi.DeniedDelivery(t.SourceARN, t.ARN, "the target's policy explicitly denies the service"))
+	}
+	if t.DeadLetterDenial == target.Unenforced {
+		lines = append(lines, adminapi.DeniedDelivery(t.SourceARN, t.DeadLetterARN, "the dead-letter queue's policy explicitly denies the service"))
+	}
+	return lines
 }
 
 func (s *server) accessEffects(ctx context.Context) (AccessEffects, error) {

@@ -71,7 +71,7 @@ func counterFields(f *fields.Walk, c counter) counter {
 
 func counterMachine() *fsm.Service {
 	return &fsm.Service{
-		Name: counterService, Since: 5, ResourceTypes: []fsm.ResourceType{counterType},
+		Name: counterService, Since: 5, ResourceTypes: map[fsm.ResourceType]uint32{counterType: 5},
 		Commands: []fsm.Kind{
 			fsm.KindOf(200, "Increment", keyFields[increment]),
 			fsm.KindOf(201, "MarkChecked", keyFields[markChecked]),

@@ -115,6 +115,25 @@ func TestDenyIsOnlyReportedWhileAccessIsOpen(t *testing.T) {
 	})
 }
 
+func TestPreviewOfEnforceListsWhatADenyWillStop(t *testing.T) {
+	forEachDenyContract(t, func(t *testing.T, c denyContract) {
+		for _, p := range c.deliveries {
+			if !p.sparedIfPredating {
+				continue
+			}
+			runDenyNode(t, p.name, 5, func(n *denyNode) {
+				p.write(n)
+				n.set("access", "open")
+				n.setPolicy(p.guarded, p.denied)
+				n.upgrade()
+				n.Expect("GET /settings/access/effects", "!denied_deliveries")
+				n.setPolicy(p.guarded, p.denied)
+				n.Expect("GET /settings/access/effects", `"denied_deliveries":\["[^"]*`+p.guarded+`[^"]*explicitly denies`)
+			})
+		}
+	})
+}
+
 func TestDenyThatDoesNotMatchStopsNothing(t *testing.T) {
 	forEachDenyContract(t, func(t *testing.T, c denyContract) {
 		if len(c.deliveries) == 0 || !c.deliveries[0].sparedIfPredating {

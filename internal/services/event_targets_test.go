@@ -75,7 +75,7 @@ func TestFunctionOfATargetCanBeConfiguredLater(t *testing.T) {
 				n.T.Errorf("got %v, want an explicit deny", err)
 			}
 			n.Must(nil, put(n, function, ""))
-			n.expectReported("target-gone.*Add the function in the console or the lambda setting")
+			n.expectReported("target-gone.*Bind it to a URL")
 			n.set("lambda", "later=http://127.0.0.1/later")
 			aMinute(n)
 			n.expectReported("!target-gone")

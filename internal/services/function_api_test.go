@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -208,6 +209,7 @@ func TestInvalidFunctionRequestsChangeNothing(t *testing.T) {
 	for _, c := range [][4]string{
 		{"POST", functionsPath, functionRequest("unbound"), `^400 .*holdfast function bind unbound URL`},
 		{"POST", functionsPath, functionRequest("f"), `^409 ResourceConflictException .*Function already exist: f"`},
+		{"POST", functionsPath, functionRequest("F"), `^409 ResourceConflictException .*Function already exist: f\. .*more than case`},
 		{"POST", functionsPath, functionRequest("F"), `^409 .*more than case`},
 		{"POST", functionsPath, functionRequest("g.example"), invalid("A function's name must")},
 		{"POST", functionsPath, functionRequest(otherAccount + ":function:g"), invalid("A function's name must")},
@@ -256,6 +258,49 @@ func TestFunctionsNeedStateVersion6(t *testing.T) {
 	m.rest("POST", functionsPath, functionRequest("f"), `^503 .*version`)
 	m.rest("GET", pathOfF, "", `^200 `)
 	m.rest("GET", functionsPath, "", `^200  {"Functions":\[\]}$`)
+
+	m.allow(account, `{"Effect":"Allow","Action":"*","Resource":"*"}`)
+	m.send(userKey, "lambda", "GET", pathOfF, "", `^200 `)
+	m.send(userKey, "lambda", "GET", pathOfF+":live/configuration", "", `^200 `)
+	m.send(userKey, "lambda", "POST", functionsPath, functionRequest("f", `"Tags":{"a":"1"}`), `^503 .*version`)
+	for _, request := range [][2]string{{"DELETE", pathOfF}, {"DELETE", pathOfF + "/policy/s"}, {"GET", tagsOfF}, {"GET", eventInvokeOfF}} {
+		m.send(userKey, "lambda", request[0], request[1], "", missingResource)
+	}
+	premise := raftfsm.ResourcePremise{Key: raftfsm.KeyOf(function.Key{Account: account, Name: "f"}.ResourceID())}
+	guarded := &raftfsm.Guarded{Premises: raftfsm.Premises{Enforced: true, Resources: []raftfsm.ResourcePremise{premise}}, Command: raftfsm.Probe()}
+	if _, err := m.node.Do(t.Context(), guarded); !errors.Is(err, raftfsm.ErrNotInForce) {
+		t.Errorf("got %v for a precondition that an older leader cannot decode, want %v", err, raftfsm.ErrNotInForce)
+	}
+}
+
+func TestConcurrentFunctionChangesOnOneNodeAreLoggedOnce(t *testing.T) {
+	const changes = 40
+	m := startWithFunction(t)
+	m.allow(account, `{"Effect":"Allow","Action":"*","Resource":"*"}`)
+	index := func() (applied uint64) {
+		m.node.View(func(v raftfsm.View) { applied = v.Applied() })
+		return applied
+	}
+	before := index()
+	var running sync.WaitGroup
+	for i := range changes {
+		running.Go(func() {
+			m.send(userKey, "lambda", "POST", pathOfF+"/policy", fmt.Sprintf(`{"StatementId":"s%d",%s}`, i, snsMayInvoke), `^201 `)
+		})
+	}
+	running.Wait()
+	if entries := index() - before; entries > changes*3/2 {
+		t.Errorf("got %d log entries for %d changes", entries, changes)
+	}
+}
+
+func TestPermissionOfAnAccountIsRemovedUnderTheConditionThatAddedIt(t *testing.T) {
+	m := startWithFunction(t)
+	m.allow(account, `{"Effect":"Allow","Action":"*","Resource":"*","Condition":{"StringEquals":{"lambda:Principal":"`+otherAccount+`"}}}`)
+	for _, principal := range []string{otherAccount, "arn:aws:iam::" + otherAccount + ":root"} {
+		m.send(userKey, "lambda", "POST", pathOfF+"/policy", `{"StatementId":"s","Action":"lambda:InvokeFunction","Principal":"`+principal+`"}`, `^201 `)
+		m.send(userKey, "lambda", "DELETE", pathOfF+"/policy/s", "", `^204 `)
+	}
 }
 
 func TestFunctionRequestsAreAuthorizedAndAudited(t *testing.T) {
@@ -272,6 +317,10 @@ func TestFunctionRequestsAreAuthorizedAndAudited(t *testing.T) {
 		{"iam:PassRole", executionRole, "", "PUT", pathOfF + "/configuration", `{"Role":"` + executionRole + `"}`},
 		{"lambda:GetFunction", f + ":1", `"aws:ResourceTag/team":"a"`, "GET", pathOfF + "?Qualifier=1", ""},
 		{"lambda:UpdateFunctionConfiguration", f, `"lambda:SubnetIds":"s"`, "PUT", pathOfF + ":$LATEST/configuration", `{"VpcConfig":{"SubnetIds":["s"]}}`},
+		{"lambda:GetFunction", f, `"aws:ResourceTag/team":"a"`, "GET", pathOfF + ":$LATEST", ""},
+		{"lambda:GetFunctionConfiguration", f, "", "GET", pathOfF + ":1/configuration", ""},
+		{"lambda:AddPermission", f, "", "POST", pathOfF + ":1/policy", grant},
+		{"lambda:RemovePermission", f, "", "DELETE", pathOfF + ":1/policy/s", ""},
 		{"lambda:UpdateFunctionCode", f, "", "PUT", pathOfF + "/code", `{"ZipFile":"YWJj"}`},
 		{"lambda:DeleteFunction", f, `"aws:ResourceTag/team":"a"`, "DELETE", pathOfF, ""},
 		{"lambda:ListFunctions", "*", "", "GET", functionsPath, ""},

@@ -159,6 +159,39 @@ func TestTargetInvokesACreatedFunctionOnlyWhileAllowed(t *testing.T) {
 	}
 }
 
+func TestDeniedDeliveriesToAFormerFunctionAreReported(t *testing.T) {
+	runDenyNode(t, "", raftfsm.StateVersion, func(n *denyNode) {
+		n.setRunner(admintest.Statement("Allow", "sqs:*", "*"))
+		n.putGuarded(nil)
+		n.Must(nil, n.functionTarget(guardedFunction, n.runnerARN()))
+		n.putEvent()
+		n.Must(nil, n.functionTarget(guardedQueue, placeholderRole))
+		n.expectCalls(0)
+		n.expectReported("target-denied", "Deliveries to "+guardedFunction+" wait.*role/runner is not authorized", "function show")
+		n.setRunner(admintest.Statement("Allow", "lambda:*", "*"))
+		n.expectCalls(1)
+		n.setRunner(admintest.Statement("Allow", "sqs:*", "*"))
+		n.expectReported("!target-denied")
+	})
+}
+
+func TestUnusableFailureDestinationIsReportedBeforeALoss(t *testing.T) {
+	runDenyNode(t, "", raftfsm.StateVersion, func(n *denyNode) {
+		n.set("access", "open")
+		n.setRunner(admintest.Statement("Allow", "sqs:*", "*"))
+		n.putGuarded(func(f *function.Function) {
+			f.DeadLetterARN, f.EventInvoke = guardedTopic, &function.EventInvoke{OnFailure: guardedQueue}
+		})
+		n.expectReported("!failure-destination")
+		n.Expect("GET /settings/access/effects", guardedFunction+" to "+guardedTopic+": [^\"]*sns:Publish", "! to "+guardedQueue)
+		n.whileGone(guardedQueue, func() { n.expectReported("failure-destination-unusable", guardedQueue+", because it does not exist") })
+		n.set("access", "enforce")
+		n.expectReported("failure-destination-unusable", "role/runner is not authorized to perform sns:Publish", "!"+guardedQueue)
+		n.setRunner(admintest.Statement("Allow", "*", "*"))
+		n.expectReported("!failure-destination")
+	})
+}
+
 func TestMappingActsAsTheRoleOfItsFunction(t *testing.T) {
 	runDenyNode(t, "", raftfsm.StateVersion, func(n *denyNode) {
 		n.setRunner(admintest.Statement("Allow", "sqs:ReceiveMessage", "*"))
@@ -166,6 +199,7 @@ func TestMappingActsAsTheRoleOfItsFunction(t *testing.T) {
 		n.expectRejected(n.createMapping(guardedFunction), "execution role does not have permissions")
 		n.setRunner(admintest.Statement("Allow", "sqs:*", guardedQueue))
 		n.expectRejected(n.user("weak", admintest.Statement("Deny", "sqs:ReceiveMessage", "*")).createMapping(guardedFunction), "403")
+		n.expectRejected(n.createMapping(guardedFunction+":live"), "holdfast function bind guarded:live URL")
 		n.Must(nil, n.createMapping(guardedFunction))
 		n.send()
 		n.expectCalls(1)
@@ -198,7 +232,8 @@ func TestZeroConcurrencyHoldsDeliveries(t *testing.T) {
 		n.putGuarded(func(f *function.Function) { f.ReservedConcurrency = new(1) })
 		n.expectCalls(3)
 
-		n.Expect("GET /settings/access/effects", guardedTopic+":[^\"]*does not allow sns", "rule/source: [^\"]*does not allow events", "event-source-mapping:[^\"]*does not exist")
+		n.Expect("GET /settings/access/effects", guardedTopic+":[^\"]*does not allow sns", "rule/source to [^\"]*does not allow events",
+			"event-source-mapping:[^\"]*does not exist")
 	})
 }
 

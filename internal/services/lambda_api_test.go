@@ -198,7 +198,7 @@ func TestInvalidMappingRequestsChangeNothing(t *testing.T) {
 		`"ScalingConfig":[]`:                               `^400 InvalidRequestContentException .*The value of ScalingConfig has`,
 		`"BatchSize":`:                                     `^400 InvalidRequestContentException `,
 		`"MaximumBatchingWindowInSeconds":301`:             violation + `'301'`,
-		`"FunctionName":"none"`:                            invalid("Function does not exist. Holdfast has no URL for none; add NAME=URL to the lambda setting."),
+		`"FunctionName":"none"`:                            invalid("Function does not exist. Holdfast runs no code, and has no URL to call. An operator must first run: holdfast function bind none URL"),
 		`"FunctionName":"a b"`:                             violation + `'a b' at 'functionName'`,
 		`"FunctionName":"slow"`:                            invalid("Queue visibility timeout: 30 seconds is less than Function timeout: 60 seconds"),
 		`"FunctionName":"` + otherAccount + `:function:f"`: invalid("Function does not exist"),

@@ -81,10 +81,17 @@ func TestLogGroupsAndDeliverySourcesAreKeptAsMetadata(t *testing.T) {
 		token := n.expectLogs("DescribeLogGroups", `{"logGroupNamePrefix":"/aws","limit":1}`, `lambda/a[^{]*"nextToken":"(.*)"`)
 		n.expectLogs("DescribeLogGroups", `{"logGroupNamePrefix":"/aws","limit":1,"nextToken":"`+token+`"}`, `lambda/b[^{]*\]\}$`)
 
-		denied := n.user("denied", admintest.Statement("Deny", "logs:*", arn+":*"))
-		denied.expectLogs("DeleteLogGroup", `{"logGroupName":"/aws/lambda/b"}`, "explicit deny")
-		denied.expectLogs("UntagResource", `{"resourceArn":"`+arn+`","tagKeys":["team"]}`, "explicit deny")
-		denied.expectLogs("DeleteLogGroup", `{"logGroupName":"/aws/lambda/a"}`, ok)
+		for name, spelling := range map[string]string{"streams": arn + ":*", "group": arn} {
+			denied := n.user(name, admintest.Statement("Deny", "logs:*", spelling))
+			denied.expectLogs("DeleteLogGroup", `{"logGroupName":"/aws/lambda/b"}`, "explicit deny")
+			denied.expectLogs("UntagResource", `{"resourceArn":"`+arn+`","tagKeys":["team"]}`, "explicit deny")
+			denied.expectLogs("DeleteRetentionPolicy", `{"logGroupName":"/aws/lambda/a"}`, ok)
+		}
+		untagged := n.user("untagged", admintest.Statement("Deny", "logs:TagResource", "*"))
+		untagged.expectLogs("CreateLogGroup", `{"logGroupName":"c","tags":{"a":"1"}}`, "logs:TagResource.*explicit deny")
+		untagged.expectLogs("PutDeliverySource", `{"name":"c","tags":{"a":"1"}}`, "logs:TagResource.*explicit deny")
+		untagged.expectLogs("CreateLogGroup", `{"logGroupName":"c"}`, ok)
+		untagged.expectLogs("DeleteLogGroup", `{"logGroupName":"c"}`, ok)
 	})
 }
 

@@ -157,9 +157,10 @@ func TestPlaceholderStaysUnboundWhenItsRoleIsCreated(t *testing.T) {
 		n.Must(nil, n.schedule(guardedTopic, ""))
 		n.updateIAM(createSender)
 		n.expectEvent("placeholder", true)
-		for _, list := range []string{"GET /rules/" + account, "GET /schedules"} {
+		for _, list := range []string{"GET /rules/" + account, "GET /schedules?prefix=source"} {
 			n.Expect(list, `"role_arn":"`+senderRole+`","role_is_placeholder":true`)
 		}
+		n.Expect("GET /schedules", `"role_is_placeholder":true`, "!role_arn")
 		n.Must(nil, n.patternRule(guardedQueue, spareQueue))
 		n.expectEvent("written again", false)
 	})
@@ -172,7 +173,7 @@ func TestBindingUnderOpenAccessTakesEffectUnderEnforce(t *testing.T) {
 		n.Must(nil, n.withRole(senderRole).patternRule(guardedQueue, spareQueue))
 		n.expectEvent("open", true)
 		n.expectReported("!target-denied")
-		n.Expect("GET /settings/access/effects", `"denied_targets":\[\{"source_arn":"[^"]*rule/source","arn":"`+guardedQueue+`","reason":"the role `+senderRole)
+		n.Expect("GET /settings/access/effects", `"denied_deliveries":\["[^"]*rule/source to `+guardedQueue+`: the role `+senderRole)
 		n.set("access", "enforce")
 		n.expectEvent("enforce", false)
 	})

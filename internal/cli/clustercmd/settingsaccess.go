@@ -48,8 +48,8 @@ func describeAccessEffects(effects admin.AccessEffects) string {
 		deliveries = append(deliveries, line)
 	}
 	var denied []string
-	for _, t := range effects.DeniedTargets {
-		denied = append(denied, cmdutil.OneLine(t.SourceARN+" to "+t.ARN+": "+t.Reason))
+	for _, line := range effects.Denied {
+		denied = append(denied, cmdutil.OneLine(line))
 	}
 	if effects.TargetsIncomplete {
 		denied = append(denied, "(there are too many rules or schedules to check them all)")
@@ -63,9 +63,8 @@ func describeAccessEffects(effects admin.AccessEffects) string {
 	return "With access set to enforce, applications must sign requests with a valid access key and the cluster's region.\n" +
 		"Prometheus and commands on other machines need a token or an access key.\n" +
 		section("Deliveries that will stop because no queue policy allows the topic or rule to send", deliveries) +
-		section("Deliveries that will stop because the target's role is denied", denied) +
+		section("Deliveries that will stop because a policy or role denies them", denied) +
 		section("Resources that will be disabled because their account has no such function of its own", effects.Disabled) +
-		section("Subscriptions, targets and mappings that will not invoke their function until it is allowed", effects.DeniedInvocations) +
 		section("Accounts that have queues or topics, but no user with an active key", effects.Accounts) +
 		section("Queues whose policy will apply to all requests, signed or unsigned", effects.Policies)
 }

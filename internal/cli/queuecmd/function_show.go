@@ -2,6 +2,7 @@ package queuecmd
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -95,7 +96,13 @@ func writeFunction(table io.Writer, f *lambdaadmin.FunctionDetails) {
 		return
 	}
 	row("role", f.RoleARN)
-	row("policy", cmp.Or(f.Policy, "none"))
+	var document struct{ Statement []json.RawMessage }
+	if json.Unmarshal([]byte(f.Policy), &document) != nil {
+		row("policy", cmp.Or(f.Policy, "none"))
+	}
+	for _, statement := range document.Statement {
+		row("policy", string(statement))
+	}
 	row("on failure", f.OnFailureARN)
 	row("dead letters", f.DeadLetterARN)
 	row("no effect", strings.Join(append([]string{"Code"}, f.NoEffect...), ", "))

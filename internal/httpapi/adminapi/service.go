@@ -35,8 +35,8 @@ type Part struct {
 	// Flow adds the service's boxes and arrows to the flow map, for all accounts. facts are those of all services, and
 	// must not be modified.
 	Flow func(b *flow.Builder, facts *trouble.Facts)
-	// Denied lists, each as "ARN: cause", the invocations that enforcing access would stop. It is called while access is
-	// open, with the facts of all services.
+	// Denied lists, each as a DeniedDelivery, what enforcing access would stop, other than targets. It is called while
+	// access is open, with the facts of all services.
 	Denied func(facts *trouble.Facts) []string
 	// Start is called once the port has the parts of all services. Port.Findings must not be called earlier.
 	Start func()
@@ -89,3 +89,6 @@ type Port interface {
 	// Fail writes the error response for an error returned by Decode or by the cluster.
 	Fail(w http.ResponseWriter, err error)
 }
+
+// DeniedDelivery describes a delivery between two ARNs that enforcing access would stop.
+func DeniedDelivery(from, to, cause string) string { return from + " to " + to + ": " + cause }

@@ -74,10 +74,14 @@ func (r *Request) AuthorizeResource(action string, key raftfsm.ResourceKey, enti
 	} else {
 		v = policy.Decide(q) // bypass the cache, so that nonexistent names cannot evict real entries
 	}
-	if p, seen := &r.guard.Premises, resource.Premise(v.ReadTags); !slices.Contains(p.Resources, seen) {
+	r.addPremise(resource.Premise(v.ReadTags))
+	return r.conclude(v, action, q.Resource.ARN)
+}
+
+func (r *Request) addPremise(seen raftfsm.ResourcePremise) {
+	if p := &r.guard.Premises; !slices.Contains(p.Resources, seen) {
 		p.Resources = append(p.Resources, seen)
 	}
-	return r.conclude(v, action, q.Resource.ARN)
 }
 
 func (r *Request) query(action string, resource *policy.Resource) policy.Query {

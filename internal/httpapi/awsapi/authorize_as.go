@@ -5,23 +5,37 @@ import (
 	"holdfast.internal/raftfsm"
 )
 
-// AuthorizeAs is like AuthorizeResource for a resource that the request names by another ARN than its own, such as a
-// function with a qualifier. resource comes from State.Resource.
+// AuthorizeAs is like AuthorizeResource for a resource that policies name by another ARN than its own, such as a
+// function with a qualifier. An explicit Deny on its own ARN applies too. resource comes from State.Resource.
 func (r *Request) AuthorizeAs(action string, resource *raftfsm.Resource, arn string) error {
-	return r.conclude(r.decideAs(action, resource, arn), action, arn)
+	named := *resource.Parsed()
+	if named.ARN != arn {
+		if err := r.rejectExplicitDeny(r.decideOn(resource, action, &named), action, named.ARN); err != nil {
+			return err
+		}
+		named.ARN = arn
+	}
+	return r.conclude(r.decideOn(resource, action, &named), action, arn)
 }
 
 // Permits reports whether the caller may perform an action, without failing the request if not. It is for the parts of
 // a response that need a permission of their own.
 func (r *Request) Permits(action string, key raftfsm.ResourceKey) bool {
 	resource := r.server.broker.Resource(key)
-	return !r.Enforced() || r.decideAs(action, resource, resource.Parsed().ARN).Allowed()
+	return !r.Enforced() || r.decideOn(resource, action, resource.Parsed()).Allowed()
 }
 
-func (r *Request) decideAs(action string, resource *raftfsm.Resource, arn string) policy.Verdict {
-	named := *resource.Parsed()
-	named.ARN = arn
-	v := policy.Decide(r.query(action, &named))
-	r.guard.Premises.Resources = append(r.guard.Premises.Resources, resource.Premise(v.ReadTags))
+func (r *Request) decideOn(resource *raftfsm.Resource, action string, named *policy.Resource) policy.Verdict {
+	v := policy.Decide(r.query(action, named))
+	r.addPremise(resource.Premise(v.ReadTags))
 	return v
+}
+
+// rejectExplicitDeny is like conclude, but requires no Allow.
+func (r *Request) rejectExplicitDeny(v policy.Verdict, action, arn string) error {
+	if v.Reason == policy.IdentityDeny || v.Reason == policy.ResourceDeny || v.OverLimit {
+		return r.conclude(v, action, arn)
+	}
+	r.decision.timed = r.decision.timed || v.ReadClock
+	return nil
 }

@@ -24,6 +24,7 @@ var errUndecided = errors.New("action was not authorized")
 // preconditions, and is retried if they no longer hold. A denied request is checked again after the node has caught up.
 // unreadable is the error from parsing the request, if any.
 func (r *Request) carryOut(unreadable error) error {
+	defer r.unlockResource()
 	for n := range maxAttempts {
 		refused, err := r.attempt(unreadable)
 		if refused && n == 0 {

@@ -14,16 +14,18 @@ import (
 // FindFunction returns the function that the caller would invoke by an ARN. It catches up with the leader before it
 // reports one without a URL.
 func FindFunction(r *Request, arn string) (invocation.Function, error) {
-	find := func() invocation.Function {
-		d := &invocation.Directory{Settings: r.State.Settings()}
-		r.ViewLocal(func(v raftfsm.View) { d = invocation.DirectoryOf(v) })
-		return d.Find(target.Invoker{Account: r.Caller.Account}, arn)
-	}
-	if f := find(); f.HasURL() {
+	if f := r.Functions().Find(target.Invoker{Account: r.Caller.Account}, arn); f.HasURL() {
 		return f, nil
 	}
 	err := r.State.Sync(r.Context())
-	return find(), err
+	return r.Functions().Find(target.Invoker{Account: r.Caller.Account}, arn), err
+}
+
+// Functions returns the functions in this node's replica, which may be stale.
+func (r *Request) Functions() *invocation.Directory {
+	d := &invocation.Directory{Settings: r.State.Settings()}
+	r.ViewLocal(func(v raftfsm.View) { d = invocation.DirectoryOf(v) })
+	return d
 }
 
 // ViewLocal reads this node's replica, which may be stale. It does not call read if the broker has no replica.
@@ -42,9 +44,8 @@ func FunctionARNs(settings *raftfsm.Settings, account, arn string) []string {
 	if !qualified {
 		return all
 	}
-	isolated := settings.Access == raftfsm.PoliciesEnforce && account != settings.Account
-	m, _ := binding.Parse(settings.Delivery.Functions).Resolve(binding.Query{Account: account, Name: named, Isolated: isolated})
-	if _, entry := binding.SplitEntry(m.Entry); entry != named {
+	d := invocation.Directory{Settings: *settings}
+	if _, entry := binding.SplitEntry(d.Named(account, named).Entry.Entry); entry != named {
 		all = append(all, settings.ARNs().Function(arns.Key{Account: account, Name: called}))
 	}
 	return all
@@ -56,10 +57,9 @@ func MayReachFunction(r *Request, arn string) error {
 	const action = "lambda:InvokeFunction"
 	for _, function := range FunctionARNs(&r.Settings, r.Caller.Account, arn) {
 		v := policy.Decide(r.query(action, &policy.Resource{ARN: function, Account: r.Caller.Account}))
-		if v.Reason == policy.IdentityDeny || v.OverLimit {
-			return r.conclude(v, action, function)
+		if err := r.rejectExplicitDeny(v, action, function); err != nil {
+			return err
 		}
-		r.decision.timed = r.decision.timed || v.ReadClock
 	}
 	return nil
 }

@@ -49,6 +49,7 @@ type Request struct {
 	decision decision
 	guard    raftfsm.Guarded // holds the preconditions of the authorization decision
 	waited   time.Duration   // time that earlier attempts spent waiting for messages
+	unlock   func()          // set by LockResource
 
 	counted bool // already counted against the account's rate quota
 	trail   trail

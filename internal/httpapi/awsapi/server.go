@@ -70,6 +70,7 @@ type Server struct {
 	// parsed at a time, so that neither can crowd out the others.
 	receivers   turns[sqs.QueueKey]
 	bulkParsers turns[string]
+	writers     turns[raftfsm.ResourceKey] // see Request.LockResource
 
 	rates         rates // rate limits of signed requests, by account
 	unsignedRates rates // rate limits of unsigned requests, by the resource's account

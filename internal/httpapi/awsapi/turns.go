@@ -24,15 +24,28 @@ func (t *turns[K]) isBusy(key K) bool {
 
 // inTurn calls f after the earlier calls for that key have returned, unless ctx ends first.
 func (t *turns[K]) inTurn(ctx context.Context, key K, f func() error) error {
+	turn, err := t.take(ctx, key)
+	if err != nil {
+		return err
+	}
+	defer t.release(key, turn)
+	return f()
+}
+
+func (t *turns[K]) take(ctx context.Context, key K) (*turn, error) {
 	turn := t.addUsers(key, 1)
-	defer t.addUsers(key, -1)
 	select {
 	case turn.taken <- struct{}{}:
-		defer func() { <-turn.taken }()
-		return f()
+		return turn, nil
 	case <-ctx.Done():
-		return ctx.Err()
+		t.addUsers(key, -1)
+		return nil, ctx.Err()
 	}
+}
+
+func (t *turns[K]) release(key K, held *turn) {
+	<-held.taken
+	t.addUsers(key, -1)
 }
 
 func (t *turns[K]) addUsers(key K, n int) *turn {

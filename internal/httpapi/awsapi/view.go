@@ -23,8 +23,9 @@ func (r *Request) View(resource raftfsm.ResourceKey, read func(raftfsm.View)) er
 		return err
 	}
 	replica.View(read)
-	// carryOut has the leader confirm preconditions only if access was enforced, so recheck the access mode here.
-	if r.server.broker.Settings().Access != r.Settings.Access {
+	// carryOut has the leader confirm preconditions only if access was enforced, so recheck the access mode here. A new
+	// state version can add preconditions.
+	if now := r.server.broker.Settings(); now.Access != r.Settings.Access || now.Version != r.Settings.Version {
 		return raftfsm.ErrOutdated
 	}
 	return nil

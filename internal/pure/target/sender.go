@@ -16,21 +16,25 @@ type Denial uint8
 
 // The values of Denial.
 const (
-	NotDenied Denial = iota
-	Exempt           // a Deny matches, but access is open, or both policy and sender predate semantics.DenyVersion
+	NotDenied  Denial = iota
+	Exempt            // a Deny matches, but both policy and sender predate semantics.DenyVersion
+	Unenforced        // a Deny matches, and will apply once access is enforced
 	Denied
 )
 
 // DenialOf returns the effect of a Deny that matches.
 func DenialOf(enforced, honorsDeny, policyPredatesDeny bool) Denial {
-	if !enforced || policyPredatesDeny && !honorsDeny {
+	switch {
+	case policyPredatesDeny && !honorsDeny:
 		return Exempt
+	case !enforced:
+		return Unenforced
 	}
 	return Denied
 }
 
-// ExemptionText explains why a Deny does not yet stop an Exempt target, alarm or mapping, and what the operator must do
-// to apply it. upgraded is true if the cluster's state version is semantics.DenyVersion or later.
+// ExemptionText explains why a Deny does not yet stop an Exempt or Unenforced target, alarm or mapping, and what the
+// operator must do to apply it. upgraded is true if the cluster's state version is semantics.DenyVersion or later.
 func ExemptionText(noun string, enforced, upgraded bool) string {
 	text := "The Deny does not stop the " + noun + " yet, because "
 	switch {

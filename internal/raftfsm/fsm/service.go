@@ -28,8 +28,9 @@ type Service struct {
 
 	// Commands of all services share one range of numbers. Results and Errors share another.
 	Commands, Results, Errors []Kind
-	ResourceTypes             []ResourceType
-	PanicError                error // the outcome of a command or tick that panics; its type is in Errors
+	// ResourceTypes has the state version that introduced each type. Older releases cannot decode a precondition on it.
+	ResourceTypes map[ResourceType]uint32
+	PanicError    error // the outcome of a command or tick that panics; its type is in Errors
 
 	Describe func(command any) CommandInfo
 	New      func() State

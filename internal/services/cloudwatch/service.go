@@ -30,7 +30,7 @@ var Service = &fsm.Service{
 		fsm.KindOf(164, "AlarmTransitionsRecorded", recordedFields),
 	},
 	Errors:        []fsm.Kind{fsm.ErrorKindOf(160, "CloudWatchError", errorFields)},
-	ResourceTypes: []fsm.ResourceType{resourceType},
+	ResourceTypes: map[fsm.ResourceType]uint32{resourceType: 5},
 	PanicError:    &Error{Code: Internal},
 	Describe:      describe,
 	New:           func() fsm.State { return newState() },

@@ -69,7 +69,7 @@ type (
 // Error is the error that a command returns.
 type Error struct {
 	Code string
-	UUID string // UUID of the existing mapping, if Code is Conflict; name of the existing function, if it is FunctionExists
+	UUID string // UUID of the existing mapping, if Code is Conflict
 }
 
 // The values of Error.Code. They are persisted, so they must never change.

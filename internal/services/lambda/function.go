@@ -30,7 +30,7 @@ func (s *State) putFunction(e fsm.Entry, f function.Function) (any, error) {
 	i, found := s.functions.Search(f.Key)
 	switch {
 	case found && f.Revision == 0:
-		return nil, &Error{Code: FunctionExists, UUID: s.functions[i].Name}
+		return nil, &Error{Code: FunctionExists}
 	case f.Revision != 0 && (!found || s.functions[i].Revision != f.Revision):
 		return nil, &Error{Code: Stale}
 	case len(f.Tags) > MaxTags:

@@ -39,7 +39,7 @@ var Service = &fsm.Service{
 		fsm.KindOf(220, "Function", function.Fields),
 	},
 	Errors:        []fsm.Kind{fsm.ErrorKindOf(152, "EventSourceMappingError", errorFields)},
-	ResourceTypes: []fsm.ResourceType{resourceType, function.ResourceType},
+	ResourceTypes: map[fsm.ResourceType]uint32{resourceType: 5, function.ResourceType: function.Version},
 	PanicError:    &Error{Code: Internal},
 	Describe:      describe,
 	New:           func() fsm.State { return new(State) },

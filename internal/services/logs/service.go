@@ -28,7 +28,7 @@ var Service = &fsm.Service{
 	},
 	Results:       []fsm.Kind{fsm.KindOf(240, "LogResource", resourceFields)},
 	Errors:        []fsm.Kind{fsm.ErrorKindOf(241, "LogsError", func(f *fields.Walk, e Error) Error { return Error{f.Text(e.Code)} })},
-	ResourceTypes: []fsm.ResourceType{Group, Source},
+	ResourceTypes: map[fsm.ResourceType]uint32{Group: 6, Source: 6},
 	PanicError:    &Error{Internal},
 	Describe:      describe,
 	New:           func() fsm.State { return newState() },

@@ -43,7 +43,7 @@ func (k Key) ARN(scope arns.Scope) string {
 	return "arn:" + scope.Partition.String() + ":logs:" + scope.Region + ":" + k.Account + kind + k.Name
 }
 
-// PolicyARN returns the ARN that policies name. That of a log group covers its log streams.
+// PolicyARN returns the ARN that an Allow must name. That of a log group covers its log streams.
 func (k Key) PolicyARN(scope arns.Scope) string {
 	if k.Type == Group {
 		return k.ARN(scope) + ":*"
@@ -117,7 +117,7 @@ func (s *State) Usage() *usage.Ledger { return &s.ledger }
 
 // Resource implements fsm.State.
 func (s *State) Resource(scope arns.Scope, id fsm.ResourceID) fsm.Resource {
-	found := fsm.Resource{ARN: Key(id).PolicyARN(scope)}
+	found := fsm.Resource{ARN: Key(id).ARN(scope)}
 	if r := s.Find(Key(id)); r != nil {
 		found.Exists, found.Tags = true, r.Tags
 	}

@@ -29,16 +29,16 @@ type Target struct {
 	Denial, DeadLetterDenial target.Denial
 
 	RoleARN string // the role that the target is bound to, if any
-	// RoleDenial says why that role cannot deliver to the destination, and RoleDenied that access is enforced, so
-	// deliveries fail.
-	RoleDenial string
-	RoleDenied bool
-	// The same for a function, with or without a role, and with the remedy. Denied invocations wait instead of failing.
-	InvocationDenial string
-	InvocationDenied bool
+	// AccessDenial says why the role, or the policy of a function, does not allow deliveries to DeniedARN, and how to
+	// allow them. DeniedARN is ARN, or a former function that still has pending deliveries.
+	AccessDenial, DeniedARN string
+	AccessDenied            bool // there is an AccessDenial, and access is enforced
 
 	Subscribed bool // the target has a subscription; a schedule has one only while needed
 	Paused     bool
 	Pending    int    // number of pending deliveries
 	Failures   uint32 // failed attempts since the last success
 }
+
+// InUse reports whether the target has or can get deliveries.
+func (t *Target) InUse() bool { return !t.Idle || t.Pending > 0 }

@@ -105,9 +105,21 @@ func (s *service) denyingTopic(a *cloudwatch.Alarm, now sqs.Time) (name string, 
 	return name, effect
 }
 
+// wouldBeDenied implements adminapi.Part.Denied.
+func (s *service) wouldBeDenied(facts *trouble.Facts) (lines []string) {
+	scope := s.node.Settings().ARNs()
+	for _, a := range s.alarms() {
+		if topic, effect := s.denyingTopic(a, facts.Now); effect == target.Unenforced && a.ActionsEnabled {
+			to := scope.Topic(sns.TopicKey{Account: a.Account, Name: topic})
+			lines = append(lines, adminapi.DeniedDelivery(a.Sender(scope).ARN, to, "the topic's policy explicitly denies the alarm"))
+		}
+	}
+	return lines
+}
+
 func denied(a *cloudwatch.Alarm, topic string, effect target.Denial, facts *trouble.Facts) trouble.Problem {
 	kind, result := "alarm-denied", "Its notifications fail. Remove the Deny, or change the alarm."
-	if effect == target.Exempt {
+	if effect != target.Denied {
 		kind, result = "deny-not-applied", target.ExemptionText("alarm", facts.AccessEnforced, facts.StateVersion >= semantics.DenyVersion)
 	}
 	return trouble.Problem{

@@ -44,6 +44,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 		Collect:   s.collect,
 		Facts:     s.addProblems,
 		Flow:      s.addFlow,
+		Denied:    s.wouldBeDenied,
 		Start:     func() { node.SetMetricReader(findingsSchema.Name, (&findingsReader{service: s}).read) },
 	}
 }

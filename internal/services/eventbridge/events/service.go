@@ -45,7 +45,7 @@ var Service = &fsm.Service{
 		fsm.KindOf(183, "RulePage", rulePageFields),
 	},
 	Errors:        []fsm.Kind{fsm.ErrorKindOf(184, "EventsError", errorFields)},
-	ResourceTypes: []fsm.ResourceType{BusType, RuleType},
+	ResourceTypes: map[fsm.ResourceType]uint32{BusType: 5, RuleType: 5},
 	PanicError:    &Error{Internal},
 	Describe:      describe,
 	New:           func() fsm.State { return newState() },

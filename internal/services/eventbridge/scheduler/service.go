@@ -38,7 +38,7 @@ var Service = &fsm.Service{
 		fsm.KindOf(212, "SchedulePage", pageFields),
 	},
 	Errors:        []fsm.Kind{fsm.ErrorKindOf(213, "SchedulerError", func(f *fields.Walk, e Error) Error { return Error{f.Text(e.Code)} })},
-	ResourceTypes: []fsm.ResourceType{GroupType, ScheduleType},
+	ResourceTypes: map[fsm.ResourceType]uint32{GroupType: 5, ScheduleType: 5},
 	PanicError:    &Error{Code: Internal},
 	Describe:      describe,
 	New:           func() fsm.State { return newState() },

@@ -45,11 +45,11 @@ func AddSource(b *flow.Builder, box flow.Box, targets []*targetfacts.Target) {
 
 func deliveryProblem(t *targetfacts.Target) string {
 	switch {
-	case t.Idle && t.Pending == 0:
+	case !t.InUse():
 		return ""
 	case t.Gone:
 		return flow.Missing
-	case t.Denied, t.RoleDenied, t.InvocationDenied, t.Denial == target.Denied:
+	case t.Denied, t.AccessDenied, t.Denial == target.Denied:
 		return flow.Denied
 	case t.Paused:
 		return flow.Paused

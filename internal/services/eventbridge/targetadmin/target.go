@@ -42,23 +42,31 @@ type Condition struct {
 // Inspect returns the condition of target t. topic is the internal topic that delivers to t.
 func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target) Condition {
 	id := sns.SubscriptionID(t.ID)
-	d, subscribed := v.Topics().Deliveries(in.now, sns.SubscriptionKey{Topic: topic, ID: id})
+	key := sns.SubscriptionKey{Topic: topic, ID: id}
+	d, subscribed := v.Topics().Deliveries(in.now, key)
 	c := Condition{lastFailure: d.LastFailure, Target: targetfacts.Target{
-		ID: id, SourceARN: t.SourceARN, ARN: t.ARN, DeadLetterARN: t.DeadLetterARN,
+		ID: id, SourceARN: t.SourceARN, ARN: t.ARN, DeadLetterARN: t.DeadLetterARN, RoleARN: t.RoleARN,
 		Subscribed: subscribed, Paused: d.Paused, Pending: d.Jobs, Failures: d.Failures,
 		Gone: !in.exists(v, t.ARN), DeadLetterGone: t.DeadLetterARN != "" && !in.exists(v, t.DeadLetterARN),
 	}}
 	switch to := target.ParseDestination(t.ARN); {
 	case to.Kind == target.Function:
-		in.inspectFunction(v, t.Invoker(topic.Account), &c)
+		c.Gone = c.Gone || !in.inspectFunction(v, t.Invoker(topic.Account), t.ARN, &c)
 	case t.RoleARN != "":
-		c.RoleARN, c.RoleDenial = t.RoleARN, v.RoleDenial(in.now, &t)
-		c.RoleDenied = c.RoleDenial != "" && v.Settings().Access == raftfsm.PoliciesEnforce
+		if denial := v.RoleDenial(in.now, &t); denial != "" {
+			c.DeniedARN, c.AccessDenial = t.ARN, denial+". Change the role or its policies, or give the target another role."
+		}
 	case t.CheckPolicy && to.Kind == target.Queue && !c.Gone:
 		c.Denied = !v.AllowsRule(in.policies, in.now, topic, t.SourceARN, sqs.QueueKey{Account: to.Account, Name: to.Name})
 	default:
 		c.Denial = in.denial(v, t.Sender(), t.ARN)
 	}
+	if from, ok := v.Topics().Invoker(in.Scope, key); ok && c.Pending > 0 && c.AccessDenial == "" {
+		if _, endpoint := v.Topics().Outbox(key).Endpoint(); endpoint != t.ARN { // a former function
+			in.inspectFunction(v, from, endpoint, &c)
+		}
+	}
+	c.AccessDenied = c.AccessDenial != "" && v.Settings().Access == raftfsm.PoliciesEnforce
 	c.DeadLetterDenial = in.denial(v, t.Sender(), t.DeadLetterARN)
 	if subscribed {
 		c.subscriptionARN = in.Scope.Topic(topic) + ":" + id.String()
@@ -66,12 +74,16 @@ func (in *Inspector) Inspect(v raftfsm.View, topic sns.TopicKey, t target.Target
 	return c
 }
 
-func (in *Inspector) inspectFunction(v raftfsm.View, from target.Invoker, c *Condition) {
+// inspectFunction notes in c whether from may invoke a function, and reports whether the function has a URL.
+func (in *Inspector) inspectFunction(v raftfsm.View, from target.Invoker, arn string, c *Condition) (hasURL bool) {
 	d := invocation.DirectoryOf(v)
-	c.RoleARN, c.Gone = from.RoleARN, c.Gone || !new(d.Find(from, c.ARN)).HasURL()
-	if denial := in.authorizer.Invoke(v, in.now, from, new(d.Enforcing().Find(from, c.ARN))); denial.Denied() && !c.Gone {
-		c.InvocationDenial, c.InvocationDenied = denial.String(), d.Enforced()
+	if !new(d.Find(from, arn)).HasURL() {
+		return false
 	}
+	if denial := in.authorizer.Invoke(v, in.now, from, new(d.Enforcing().Find(from, arn))); denial.Denied() {
+		c.DeniedARN, c.AccessDenial = arn, denial.String()
+	}
+	return true
 }
 
 func (in *Inspector) denial(v raftfsm.View, from target.Sender, arn string) target.Denial {
@@ -110,6 +122,7 @@ type Target struct {
 
 	RoleARN string `json:"role_arn,omitempty"`
 	// RoleIsPlaceholder means that no such role existed when the target was written, so deliveries do not use it.
+	// RoleARN is then omitted for a schedule, unless the list's prefix is its full name.
 	RoleIsPlaceholder bool `json:"role_is_placeholder,omitempty"`
 
 	Paused      bool     `json:"paused"`
@@ -144,10 +157,8 @@ func (c *Condition) Describe(port adminapi.Port, r *http.Request) Target {
 	switch {
 	case c.Gone:
 		t.Problem = "the target does not exist"
-	case c.InvocationDenied:
-		t.Problem = c.InvocationDenial
-	case c.RoleDenied:
-		t.Problem = c.RoleDenial
+	case c.AccessDenied:
+		t.Problem = c.AccessDenial
 	case c.Denied:
 		t.Problem = "the queue's policy does not allow the rule"
 	case c.Denial == target.Denied:

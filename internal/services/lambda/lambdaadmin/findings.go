@@ -18,16 +18,21 @@ import (
 // unreachableTimeout is how long a function may be unreachable before that is reported. It allows for a restart.
 const unreachableTimeout = time.Minute
 
-var mappingLimit = adminapi.SharedLimit{
-	Limit: lambda.MaxMappings, Kind: "mapping-limit", Plural: "event source mappings", Remedy: "Delete mappings that are no longer needed.",
-}
+var (
+	mappingLimit = adminapi.SharedLimit{
+		Limit: lambda.MaxMappings, Kind: "mapping-limit", Plural: "event source mappings", Remedy: "Delete mappings that are no longer needed.",
+	}
+	functionLimit = adminapi.SharedLimit{
+		Limit: lambda.MaxFunctions, Kind: "function-limit", Plural: "functions", Remedy: "Delete functions that are no longer needed.",
+	}
+)
 
 func (s *service) addProblems(facts *trouble.Facts) {
-	facts.Problems = append(facts.Problems, mappingLimit.Problems(s.node.Settings().Version, lambda.Usage(s.mappings()))...)
-	facts.Problems = append(facts.Problems, s.functionLimitProblems()...)
-	facts.Problems = append(facts.Problems, s.invocationProblems(facts)...)
+	d, mappings := s.directory(), s.mappings()
+	facts.Problems = slices.Concat(facts.Problems, mappingLimit.Problems(d.Settings.Version, lambda.Usage(mappings)),
+		functionLimit.Problems(d.Settings.Version, d.Created.Usage()), s.invocationProblems(d, facts))
 	var allowed, idle []lambda.Mapping
-	for _, m := range s.mappings() {
+	for _, m := range mappings {
 		if !m.Enabled || m.Status == lambda.Deleting {
 			idle = append(idle, m)
 			continue
@@ -36,7 +41,7 @@ func (s *service) addProblems(facts *trouble.Facts) {
 		case effect == target.Denied:
 			facts.Problems, idle = append(facts.Problems, denied(m, role)), append(idle, m)
 			continue
-		case effect == target.Exempt && !role.Denied():
+		case effect != target.NotDenied && !role.Denied():
 			facts.Problems = append(facts.Problems, exempt(m, facts))
 		}
 		allowed = append(allowed, m)
@@ -119,7 +124,7 @@ func stalled(m lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) (t
 	case stats.Stall == lambdaworker.StallNoQueue:
 		cause = "the queue does not exist. Create the queue again, or delete the mapping."
 	case stats.Stall == lambdaworker.StallNoURL:
-		cause = "the function has no URL. Add the function in the console or the lambda setting, or delete the mapping."
+		cause = "the function has no URL. Bind it to one (holdfast function bind), or delete the mapping."
 	case stats.Stall == lambdaworker.StallHeld:
 		cause = "the function's reserved concurrency is zero. Messages stay in the queue until it is raised or removed."
 	case stats.Stall == lambdaworker.StallUnreachable && now.Sub(since) >= unreachableTimeout:

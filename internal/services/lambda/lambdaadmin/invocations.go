@@ -2,6 +2,7 @@ package lambdaadmin
 
 import (
 	"holdfast.internal/internal/cluster/invocation"
+	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
@@ -49,13 +50,14 @@ func showFunction(account, name string, site trouble.Site) string {
 	return trouble.CommandLine("holdfast", "function", "show", "--account", account, "--admin", site.Admin) + " " + trouble.Operand(name)
 }
 
-// invocationProblems reports the denied subscriptions, and the functions that nothing can invoke.
-func (s *service) invocationProblems(facts *trouble.Facts) (problems []trouble.Problem) {
-	d := s.directory()
+// invocationProblems reports the denied subscriptions, and the functions that nothing can invoke or whose failed events
+// cannot be kept.
+func (s *service) invocationProblems(d *invocation.Directory, facts *trouble.Facts) (problems []trouble.Problem) {
 	for _, created := range d.Created {
 		if f := d.Named(created.Account, created.Name); f.Held() || !f.HasURL() {
 			problems = append(problems, unusable(&f))
 		}
+		problems = append(problems, s.destinationProblems(created, facts)...)
 	}
 	if !facts.AccessEnforced {
 		return problems
@@ -95,23 +97,28 @@ func unusable(f *invocation.Function) trouble.Problem {
 func (s *service) wouldBeDenied(facts *trouble.Facts) (lines []string) {
 	d := s.directory()
 	scope := d.Settings.ARNs()
+	add := func(from, to, cause string) { lines = append(lines, adminapi.DeniedDelivery(from, to, cause)) }
 	for _, sub := range s.subscriptions(facts) {
 		arn := scope.Topic(sub.key.Topic) + ":" + sub.key.ID.String()
 		if now := d.Find(target.Invoker{}, sub.endpoint); now.HasURL() && !sub.function.HasURL() {
-			lines = append(lines, arn+": no entry of the lambda setting serves "+sub.function.Account+"/"+sub.function.Name)
+			add(arn, sub.endpoint, "no entry of the lambda setting serves "+sub.function.Account+"/"+sub.function.Name)
 		} else if sub.denial.Denied() {
-			lines = append(lines, arn+": "+sub.denial.Cause)
+			add(arn, sub.endpoint, sub.denial.String())
 		}
 	}
 	for _, m := range s.mappings() {
-		if _, role := s.mappingDenial(&m, facts.Now); role.Denied() && m.Active() {
-			lines = append(lines, m.ARN(scope)+": "+role.Cause)
+		switch effect, role := s.mappingDenial(&m, facts.Now); {
+		case effect != target.Unenforced || !m.Active():
+		case role.Denied():
+			add(m.ARN(scope), m.FunctionARN(scope), role.String())
+		default:
+			add(m.ARN(scope), m.FunctionARN(scope), "the policy of "+scope.Queue(m.Queue())+" explicitly denies "+deniedCaller(m))
 		}
 	}
-	for _, g := range facts.Targets {
-		for i := range g.Targets {
-			if t := &g.Targets[i]; t.InvocationDenial != "" && !t.Idle {
-				lines = append(lines, t.SourceARN+": "+t.InvocationDenial)
+	for _, f := range d.Created {
+		for _, to := range s.failureDestinations(f, facts.Now) {
+			if to.Denial.Denied() {
+				add(f.ARN(scope), to.ARN, to.Denial.String())
 			}
 		}
 	}

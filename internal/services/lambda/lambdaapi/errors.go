@@ -70,7 +70,7 @@ func errorMessage(r *awsapi.Request, err awsapi.ServiceError) (string, bool) {
 	case lambda.TooManyFunctions:
 		return fmt.Sprintf("The cluster has reached its limit of %d functions. Delete functions that are no longer needed.", lambda.MaxFunctions), true
 	case lambda.FunctionExists:
-		return existingFunction(r, err), true
+		return functionExists + refOf(r).Name, true
 	case lambda.TooManyTags:
 		if callOf(r).function != nil {
 			return fmt.Sprintf("A function can have at most %d tags.", lambda.MaxTags), true
@@ -80,14 +80,8 @@ func errorMessage(r *awsapi.Request, err awsapi.ServiceError) (string, bool) {
 	return "", false
 }
 
-// existingFunction returns AWS's message for lambda.FunctionExists, including its grammar.
-func existingFunction(r *awsapi.Request, err error) string {
-	name := refOf(r).Name
-	if e, ok := errors.AsType[*lambda.Error](err); ok && e.UUID != name {
-		return "Function already exist: " + e.UUID + ". The names of an account's functions must differ by more than case."
-	}
-	return "Function already exist: " + name
-}
+// functionExists begins AWS's message for lambda.FunctionExists, including its grammar.
+const functionExists = "Function already exist: "
 
 func hasCode(err error, code string) bool {
 	e, ok := errors.AsType[*lambda.Error](err)

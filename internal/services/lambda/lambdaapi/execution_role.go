@@ -12,14 +12,13 @@ import (
 // the beginning of the message, and retries while the role's policies are being attached.
 //
 // The caller needs the same permissions (see mayConsume), so a function's role never lets it read more than it can.
-func checkExecutionRole(r *awsapi.Request, queue sqs.QueueKey, function string) error {
+func checkExecutionRole(r *awsapi.Request, queue sqs.QueueKey, f *invocation.Function) error {
 	var denial invocation.Denial
-	now := r.State.Now()
-	r.ViewLocal(func(v raftfsm.View) {
-		if f := invocation.DirectoryOf(v).Named(r.Caller.Account, function); f.Created && r.Enforced() {
-			denial = new(invocation.Authorizer).Consume(v, now, &f, queue, lambda.QueueActions)
-		}
-	})
+	if now := r.State.Now(); f.Created && r.Enforced() {
+		r.ViewLocal(func(v raftfsm.View) {
+			denial = new(invocation.Authorizer).Consume(v, now, f, queue, lambda.QueueActions)
+		})
+	}
 	if denial.Denied() {
 		return errInvalidParameter.With("The function execution role does not have permissions to call ReceiveMessage on SQS: " + denial.String())
 	}

@@ -15,54 +15,66 @@ const (
 	maxPageAttributes = 256 << 10
 )
 
-// ifCreated returns an action that runs created for a created function, and otherwise onlyBound.
-func ifCreated(created func(*awsapi.Request, *definition, functionRef) any, onlyBound func(*awsapi.Request) error) func(*awsapi.Request) error {
-	return func(r *awsapi.Request) error {
-		ref := refOf(r)
-		d, err := ref.find(r)
-		if err != nil {
-			return err
-		}
-		if d == nil {
-			return onlyBound(r)
-		}
-		if err := ref.checkQualifier(r, d); err != nil {
-			return err
-		}
-		return respond(r, http.StatusOK, created(r, d, ref))
+// describeFunction returns the configuration of the request's function, and its definition if it has been created.
+func describeFunction(r *awsapi.Request) (configuration any, d *definition, err error) {
+	ref := refOf(r)
+	if d, err = ref.find(r); err != nil {
+		return nil, nil, err
 	}
+	if d != nil {
+		return d.configuration(r, ref.qualifier), d, ref.checkQualifier(r, d)
+	}
+	name := qualify(ref.Name, ref.qualifier)
+	f := r.Functions().Named(ref.Account, name)
+	if !f.HasURL() {
+		return nil, nil, ref.notFound(r)
+	}
+	return functionConfiguration{
+		FunctionName: ref.Name, FunctionARN: functionARN(r, name), Timeout: ceilSeconds(f.InvokeTimeout),
+		Version: latest, State: "Active", LastUpdateStatus: "Successful",
+	}, nil, nil
 }
 
-func configurationResponse(r *awsapi.Request, d *definition, ref functionRef) any {
-	return d.configuration(r, ref.qualifier)
+func getFunctionConfiguration(r *awsapi.Request) error {
+	configuration, _, err := describeFunction(r)
+	if err != nil {
+		return err
+	}
+	return respond(r, http.StatusOK, configuration)
 }
 
-// functionResponse is the response to GetFunction. Terraform's provider treats a function without Code as missing, so
-// Code is present exactly if the function has been created.
-func functionResponse(r *awsapi.Request, d *definition, ref functionRef) any {
+// getFunction returns Code only for a created function, because Terraform's provider treats one without it as missing.
+func getFunction(r *awsapi.Request) error {
+	configuration, d, err := describeFunction(r)
+	if err != nil {
+		return err
+	}
+	if d == nil {
+		return respond(r, http.StatusOK, struct{ Configuration any }{configuration})
+	}
 	type code struct {
 		RepositoryType  string
 		ImageURI        string `json:"ImageUri,omitempty"`
 		SourceKMSKeyARN string `json:"SourceKMSKeyArn,omitempty"`
 	}
 	response := struct {
-		Configuration createdConfiguration
+		Configuration any
 		Code          code
 		Concurrency   *concurrency                         `json:",omitempty"`
 		Tags          map[string]string                    `json:",omitempty"`
 		TagsError     *struct{ ErrorCode, Message string } `json:",omitempty"`
-	}{Configuration: d.configuration(r, ref.qualifier), Code: code{"S3", d.ImageURI, d.SourceKMSKeyARN}, Concurrency: nonZero(concurrency{d.ReservedConcurrency})}
+	}{Configuration: configuration, Code: code{"S3", d.ImageURI, d.SourceKMSKeyARN}, Concurrency: nonZero(concurrency{d.ReservedConcurrency})}
 	if d.PackageType == imagePackage {
 		response.Code.RepositoryType = "ECR"
 	}
 	switch {
 	case len(d.Tags) == 0:
-	case r.Permits("lambda:ListTags", ref.resource()):
+	case r.Permits("lambda:ListTags", raftfsm.KeyOf(d.ResourceID())):
 		response.Tags = tagMap(d.Tags)
 	default:
 		response.TagsError = &struct{ ErrorCode, Message string }{errAccessDenied.Code, "The caller is not authorized to perform lambda:ListTags."}
 	}
-	return response
+	return respond(r, http.StatusOK, response)
 }
 
 func getFunctionConcurrency(r *awsapi.Request) error {

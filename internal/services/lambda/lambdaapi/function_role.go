@@ -3,11 +3,11 @@ package lambdaapi
 import (
 	"strings"
 
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/raftfsm"
-	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
 )
 
@@ -16,12 +16,6 @@ const maxDestination = 350
 
 // Terraform's provider retries the errors in this file by AWS's wording, because it attaches a role's policies while it
 // creates the function. Holdfast appends the cause.
-
-func (d *definition) assumption(r *awsapi.Request) servicerole.Assumption {
-	return servicerole.Assumption{
-		RoleARN: d.RoleARN, SourceARN: d.qualifiedARN(r, ""), Identities: r.State.Identities(), Scope: r.Settings.ARNs(), Now: r.State.Now(),
-	}
-}
 
 // checkRole checks the role and the dead-letter queue of a configured function, if the request names either.
 func (d *definition) checkRole(r *awsapi.Request, in *functionInput) error {
@@ -32,7 +26,9 @@ func (d *definition) checkRole(r *awsapi.Request, in *functionInput) error {
 		}
 		denial := "the role " + d.RoleARN + " does not exist in the account " + d.Account
 		if role != nil {
-			denial = new(servicerole.Cache).Assume(d.assumption(r)).Denial
+			denial = new(servicerole.Cache).Assume(servicerole.Assumption{
+				RoleARN: d.RoleARN, SourceARN: d.qualifiedARN(r, ""), Identities: r.State.Identities(), Scope: r.Settings.ARNs(), Now: r.State.Now(),
+			}).Denial
 		}
 		if denial != "" {
 			return errInvalidParameter.With("The role defined for the function cannot be assumed by Lambda: " + denial + ".")
@@ -46,24 +42,19 @@ func (d *definition) checkRole(r *awsapi.Request, in *functionInput) error {
 
 // checkDestination checks that the function's role can send failed events to an ARN. subject begins a denial.
 func (d *definition) checkDestination(r *awsapi.Request, arn, subject string) error {
-	var key raftfsm.ResourceKey
-	var action string
 	a, ok := arns.Parse(arn)
 	switch {
 	case !ok || a.Service != "sqs" && a.Service != "sns" || strings.HasSuffix(a.Resource, sqs.FIFOSuffix):
 		return errInvalidParameter.With("Holdfast sends failed events only to standard SQS queues and SNS topics, and not to " + arn + ".")
 	case !r.IsOwnRegion(a.Region):
 		return errInvalidParameter.With(r.ExplainRegion("The queue or topic " + arn + " must be in the same region as the function."))
-	case a.Service == "sqs":
-		key, action = raftfsm.QueueResource(sqs.QueueKey{Account: a.Account, Name: a.Resource}), "SendMessage"
-	default:
-		key, action = raftfsm.TopicResource(sns.TopicKey{Account: a.Account, Name: a.Resource}), "Publish"
 	}
-	destination := r.State.Resource(key)
-	if r.Enforced() { // before the check of existence, which would reveal the names in other accounts
-		if denial := new(servicerole.Cache).Decide(d.assumption(r), destination.Parsed(), nil, a.Service+":"+action).Denial; denial != "" {
-			return errInvalidParameter.With(subject + " does not have permissions to call " + action + " on " + arn + ": " + denial + ".")
-		}
+	var destination invocation.FailureDestination
+	now := r.State.Now()
+	r.ViewLocal(func(v raftfsm.View) { destination = new(invocation.Authorizer).Send(v, now, &d.Function, arn) })
+	if r.Enforced() && destination.Denial.Denied() { // before the check of existence, which would reveal the names in other accounts
+		_, action, _ := strings.Cut(destination.Action, ":")
+		return errInvalidParameter.With(subject + " does not have permissions to call " + action + " on " + arn + ": " + destination.Denial.Cause + ".")
 	}
 	if !destination.Exists {
 		return errInvalidParameter.With("The destination ARN " + arn + " is invalid: it does not exist.")

@@ -2,21 +2,34 @@ package lambdaapi
 
 import (
 	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
 )
 
 // onFunction authorizes an action on the ARN that the request names, with its qualifier.
 func onFunction(r *awsapi.Request, action string) error {
 	ref := refOf(r)
-	return r.AuthorizeAs(action, r.State.Resource(ref.resource()), functionARN(r, qualify(ref.Name, ref.qualifier)))
+	return ref.authorize(r, action, r.State.Resource(ref.resource()))
 }
 
-// onLatest is like onFunction, but ignores the qualifier $LATEST, which would otherwise evade a Deny on the function.
+// onLatest is like onFunction, but ignores the qualifier $LATEST, so that an Allow on all qualifiers does not permit
+// changes to the function itself.
 func onLatest(r *awsapi.Request, action string) error {
-	if ref := refOf(r); ref.isLatest() {
-		return r.AuthorizeResource(action, ref.resource(), false)
+	ref := refOf(r)
+	if ref.isLatest() {
+		ref.qualifier = ""
 	}
-	return onFunction(r, action)
+	return ref.authorize(r, action, r.State.Resource(ref.resource()))
+}
+
+func (ref functionRef) authorize(r *awsapi.Request, action string, resource *raftfsm.Resource) error {
+	arn := functionARN(r, qualify(ref.Name, ref.qualifier))
+	if r.Settings.Version < function.Version { // no function has a policy or tags yet, so it needs no precondition
+		return r.Authorize(action, &policy.Resource{ARN: arn, Account: ref.Account}, nil)
+	}
+	return r.AuthorizeAs(action, resource, arn)
 }
 
 // mayConfigure supplies the condition keys of a function's configuration. The action authorizes iam:PassRole.
@@ -49,7 +62,7 @@ func mayCreateFunction(r *awsapi.Request, action string) error {
 
 func mayAddPermission(r *awsapi.Request, action string) error {
 	if principal := callOf(r).function.Principal; principal != nil {
-		r.NoteList("lambda:principal", []string{*principal})
+		notePrincipal(r, *principal)
 	}
 	return onFunction(r, action)
 }
@@ -60,10 +73,18 @@ func mayRemovePermission(r *awsapi.Request, action string) error {
 	resource, arn := r.State.Resource(ref.resource()), functionARN(r, qualify(ref.Name, ref.qualifier))
 	for _, s := range valueOr(resource.Parsed().Policy, policy.Document{}).Statements {
 		if s.Sid == callOf(r).item && s.Resources[0] == arn {
-			r.NoteList("lambda:principal", []string{s.Principals[0].Name})
+			notePrincipal(r, s.Principals[0].Name)
 		}
 	}
-	return r.AuthorizeAs(action, resource, arn)
+	return ref.authorize(r, action, resource)
+}
+
+// notePrincipal sets lambda:Principal. An account is always its ID, because a statement may spell it either way.
+func notePrincipal(r *awsapi.Request, name string) {
+	if a, ok := arns.Parse(name); ok && a.Service == "iam" && a.Resource == "root" {
+		name = a.Account
+	}
+	r.NoteList("lambda:principal", []string{name})
 }
 
 func onFunctionTags(r *awsapi.Request, action string) error {

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/httpapi/awsapi"
-	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/raftfsm"
@@ -50,23 +50,33 @@ func (ref functionRef) notFound(r *awsapi.Request) error {
 		return errNotFound.With("Function not found: " + ref.text)
 	}
 	message := "Function not found: " + functionARN(r, qualify(ref.Name, ref.qualifier))
-	if isBound(r, ref.Name, false) && ref.isLatest() {
+	if hasURL(r, ref.Name) && ref.isLatest() {
 		message += ". It has a URL, but this action also needs CreateFunction."
 	}
 	return errNotFound.With(message)
 }
 
-// isBound reports whether the lambda setting has a URL for a function of the caller. Call it after a read, which brings
-// the settings up to date.
-func isBound(r *awsapi.Request, name string, created bool) bool {
-	_, found := binding.Parse(r.State.Settings().Delivery.Functions).Resolve(binding.Query{
-		Account: r.Caller.Account, Name: name, Created: created, Isolated: r.Enforced() && r.Caller.Account != r.Settings.Account,
-	})
-	return found
+// hasURL reports whether the lambda setting serves NAME or NAME:QUALIFIER of the caller, given the functions that are
+// created. Call it after a read, which brings the settings up to date.
+func hasURL(r *awsapi.Request, name string, created ...*function.Function) bool {
+	d := invocation.Directory{Settings: r.State.Settings(), Created: created}
+	return new(d.Named(r.Caller.Account, name)).HasURL()
+}
+
+// bindAdvice explains how NAME or NAME:QUALIFIER of the caller gets a URL.
+func bindAdvice(r *awsapi.Request, name string) string {
+	entry := strings.TrimSuffix(name, ":"+latest)
+	if r.Caller.Account != r.Settings.Account {
+		entry = r.Caller.Account + "/" + entry
+	}
+	return "Holdfast runs no code, and has no URL to call. An operator must first run: holdfast function bind " + entry + " URL"
 }
 
 // readFunctions is a linearizable read of all functions. The request must be authorized for the resource.
 func readFunctions(r *awsapi.Request, resource raftfsm.ResourceKey) (all function.List, err error) {
+	if r.Settings.Version < function.Version {
+		resource = raftfsm.ResourceKey{} // see functionRef.authorize
+	}
 	err = r.View(resource, func(v raftfsm.View) { all = function.All(v) })
 	return all, err
 }
@@ -83,8 +93,14 @@ func (ref functionRef) find(r *awsapi.Request) (*definition, error) {
 	return nil, err
 }
 
-// load is like find, but fails if the function has not been created, or if the request expects another revision.
+// load is like find, but fails if the function has not been created, or if the request expects another revision. A
+// request that may change the function locks it first.
 func (ref functionRef) load(r *awsapi.Request) (*definition, error) {
+	if !r.HTTP.IsGet() {
+		if err := r.LockResource(ref.resource()); err != nil {
+			return nil, err
+		}
+	}
 	d, err := ref.find(r)
 	switch expected := cmp.Or(callOf(r).function.RevisionID, callOf(r).Query.Get("RevisionId")); {
 	case err != nil:
@@ -100,7 +116,7 @@ func (ref functionRef) load(r *awsapi.Request) (*definition, error) {
 
 // checkQualifier fails unless the qualifier is absent, $LATEST, a version, or bound to a URL of its own.
 func (ref functionRef) checkQualifier(r *awsapi.Request, d *definition) error {
-	if ref.isLatest() || d.hasVersion(ref.qualifier) || isBound(r, qualify(ref.Name, ref.qualifier), true) {
+	if ref.isLatest() || d.hasVersion(ref.qualifier) || hasURL(r, qualify(ref.Name, ref.qualifier), &d.Function) {
 		return nil
 	}
 	return ref.notFound(r)

@@ -72,20 +72,21 @@ func createFunction(r *awsapi.Request) error {
 
 // checkCreatable fails if the function exists, or would have no URL.
 func checkCreatable(r *awsapi.Request, ref functionRef) error {
-	switch existing, err := ref.find(r); {
+	if err := ref.validate(); err != nil {
+		return err
+	}
+	all, err := readFunctions(r, ref.resource())
+	switch i, found := all.Search(ref.Key); {
 	case err != nil:
 		return err
-	case existing != nil:
-		return &lambda.Error{Code: lambda.FunctionExists, UUID: ref.Name}
-	case isBound(r, ref.Name, true):
-		return nil
+	case found && all[i].Name != ref.Name:
+		return errConflict.With(functionExists + all[i].Name + ". The names of an account's functions must differ by more than case.")
+	case found:
+		return &lambda.Error{Code: lambda.FunctionExists}
+	case !hasURL(r, ref.Name, &function.Function{Key: ref.Key}):
+		return errInvalidParameter.With(bindAdvice(r, ref.Name))
 	}
-	entry := ref.Name
-	if ref.Account != r.Settings.Account {
-		entry = ref.Account + "/" + entry
-	}
-	return errInvalidParameter.With("Holdfast runs no code, and the function " + ref.Name + " has no URL to call. " +
-		"An operator must first run: holdfast function bind " + entry + " URL")
+	return nil
 }
 
 func updateFunctionConfiguration(r *awsapi.Request) error {

@@ -2,7 +2,6 @@ package lambdaapi
 
 import (
 	"cmp"
-	"net/http"
 	"regexp"
 	"strings"
 	"time"
@@ -35,15 +34,6 @@ func functionARN(r *awsapi.Request, function string) string {
 	return lambda.FunctionARN(r.Settings.ARNs(), r.Caller.Account, function)
 }
 
-// functionTimeout returns the timeout with which a mapping invokes a function of the caller, and whether it has a URL.
-func functionTimeout(r *awsapi.Request, function string) (timeout time.Duration, exists bool, err error) {
-	if err := r.State.Sync(r.Context()); err != nil { // the command's preconditions do not detect stale settings
-		return 0, false, err
-	}
-	f, err := awsapi.FindFunction(r, functionARN(r, function))
-	return f.InvokeTimeout, f.HasURL(), err
-}
-
 func ceilSeconds(d time.Duration) int { return int((d + time.Second - 1) / time.Second) }
 
 // pathFunction returns the function named in the URL path, with the Qualifier parameter appended, unvalidated.
@@ -61,41 +51,4 @@ type functionConfiguration struct {
 	FunctionARN                      string `json:"FunctionArn"`
 	Timeout                          int
 	Version, State, LastUpdateStatus string
-}
-
-func describeFunction(r *awsapi.Request) (functionConfiguration, error) {
-	given := pathFunction(r)
-	var v violations
-	if v.text("functionName", &given, maxFunctionName, functionName); len(v) > 0 {
-		return functionConfiguration{}, v.err()
-	}
-	function := localFunction(r, given)
-	timeout, exists, err := functionTimeout(r, function)
-	if err == nil && !exists {
-		if function != "" {
-			given = functionARN(r, function)
-		}
-		err = errNotFound.With("Function not found: " + given)
-	}
-	name, _, _ := strings.Cut(function, ":")
-	return functionConfiguration{
-		FunctionName: name, FunctionARN: functionARN(r, function), Timeout: ceilSeconds(timeout),
-		Version: "$LATEST", State: "Active", LastUpdateStatus: "Successful",
-	}, err
-}
-
-func getFunction(r *awsapi.Request) error {
-	f, err := describeFunction(r)
-	if err != nil {
-		return err
-	}
-	return respond(r, http.StatusOK, struct{ Configuration functionConfiguration }{f})
-}
-
-func getFunctionConfiguration(r *awsapi.Request) error {
-	f, err := describeFunction(r)
-	if err != nil {
-		return err
-	}
-	return respond(r, http.StatusOK, f)
 }

@@ -117,13 +117,14 @@ func mappingToUpdate(r *awsapi.Request) (lambda.Mapping, error) {
 // checkRunnable checks that the function and queue exist, and that the visibility timeout covers the function's
 // timeout. As in AWS, either may change later, so the state machine does not repeat the check.
 func checkRunnable(r *awsapi.Request, queue sqs.QueueKey, function string) error {
-	timeout, exists, err := functionTimeout(r, function)
-	if err != nil {
+	if err := r.State.Sync(r.Context()); err != nil { // the command's preconditions do not detect stale settings
 		return err
 	}
-	if !exists {
-		return errInvalidParameter.With("Function does not exist. Holdfast has no URL for " + function + "; add NAME=URL to the lambda setting.")
+	f := r.Functions().Named(r.Caller.Account, function)
+	if !f.HasURL() {
+		return errInvalidParameter.With("Function does not exist. " + bindAdvice(r, function))
 	}
+	timeout := f.InvokeTimeout
 	attributes, err := awsapi.Do[sqs.GetQueueAttributesResult](r, sqs.GetQueueAttributes{Queue: queue})
 	if e, ok := errors.AsType[*sqs.Error](err); ok && e.Code == sqs.QueueDoesNotExist {
 		return errInvalidParameter.With("Error occurred while ReceiveMessage. SQS Error Code: AWS.SimpleQueueService.NonExistentQueue. " +
@@ -132,7 +133,7 @@ func checkRunnable(r *awsapi.Request, queue sqs.QueueKey, function string) error
 	if err != nil {
 		return err
 	}
-	if err := checkExecutionRole(r, queue, function); err != nil {
+	if err := checkExecutionRole(r, queue, &f); err != nil {
 		return err
 	}
 	i := slices.IndexFunc(attributes.Attributes, func(a sqs.Attribute) bool { return a.Name == "VisibilityTimeout" })

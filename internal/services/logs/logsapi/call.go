@@ -51,7 +51,11 @@ func action(name string, locate func(*call) (fsm.ResourceType, string), run func
 			if r.NoteTags(c.tags); len(c.tagKeys) > 0 {
 				r.NoteTagKeys(c.tagKeys)
 			}
-			return r.AuthorizeResource(permission, raftfsm.KeyOf(c.key.ResourceID()), false)
+			resource, arn := r.State.Resource(raftfsm.KeyOf(c.key.ResourceID())), c.key.PolicyARN(r.Settings.ARNs())
+			if err := r.AuthorizeAs(permission, resource, arn); err != nil || len(c.tags) == 0 || name == "TagLogGroup" {
+				return err
+			}
+			return r.AuthorizeAs("logs:TagResource", resource, arn)
 		},
 		Run: func(r *awsapi.Request) error {
 			c, err := read(r)
