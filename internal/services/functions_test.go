@@ -28,7 +28,7 @@ func TestAddingAFunctionBeforeStateVersion6ChangesNothing(t *testing.T) {
 	members[0].do(raftfsm.SetSetting{Name: "access", Value: "open"})
 	for _, m := range members {
 		testenv.Must(t, m.node.Sync(t.Context()))
-		if got := addFunction(m, "f"); got.Header().Get("x-holdfast-outcome") != "not-applied" || !strings.Contains(got.Body.String(), "needs version 6") {
+		if got := addFunction(m, "f"); got.Header().Get("x-holdfast-outcome") != "not-applied" || !strings.Contains(got.Body.String(), "needs state version 6") {
 			t.Errorf("got %d %v %s", got.Code, got.Header(), got.Body)
 		}
 	}

@@ -339,7 +339,7 @@ func TestEnvironmentIsShownOnlyWithPermission(t *testing.T) {
 			f.Attributes = `{"Runtime":"go","Environment":{"Variables":{"KEY":"secret"}}}`
 		})
 		path := "GET /functions/" + account + "/guarded"
-		n.Expect(path, `"no_effect":\["Runtime","Environment"\]`, "!secret")
+		n.Expect(path, "^200 ", "!secret")
 		n.Expect(path+"/environment", `{"variables":{"KEY":"secret"}}`)
 		n.User("reader", admintest.Statement("Allow", "holdfast:Read", "*")).Expect(path+"/environment", "^403 ")
 		n.user("blind", admintest.Statement("Deny", "holdfast:Read", guardedFunction)).Expect("GET /functions", `!"guarded`, `"other"`)

@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -105,6 +104,6 @@ func writeFunction(table io.Writer, f *lambdaadmin.FunctionDetails) {
 	}
 	row("on failure", f.OnFailureARN)
 	row("dead letters", f.DeadLetterARN)
-	row("no effect", strings.Join(append([]string{"Code"}, f.NoEffect...), ", "))
+	row("no effect", "code, runtime, handler, environment, layers, memory and the other hosting options")
 	_, _ = fmt.Fprintln(table, "\nHoldfast runs no code. The handler at the URL gets neither the environment variables nor the role's credentials.")
 }

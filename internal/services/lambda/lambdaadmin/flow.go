@@ -5,12 +5,9 @@ import (
 
 	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/pure/target"
-	"holdfast.internal/internal/raftfsm/function"
-	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/internal/trouble/flow"
-	"holdfast.internal/raftfsm"
 	"holdfast.internal/sqs"
 	"holdfast.internal/trouble"
 )
@@ -46,27 +43,13 @@ func (s *service) addCreated(b *flow.Builder, facts *trouble.Facts, box flow.Box
 		box.Note = string(lambdaworker.StallHeld)
 	}
 	b.AddBox(box)
-	for _, arn := range []string{cmp.Or(f.Definition.EventInvoke, &function.EventInvoke{}).OnFailure, f.Definition.DeadLetterARN} {
-		arrow := flow.Arrow{From: box.Subject, To: b.Destination(arn), DeadLetters: true}
-		if arn != "" && facts.AccessEnforced && !s.maySend(f.Definition, target.ParseDestination(arn), facts.Now) {
+	for _, to := range s.failureDestinations(f.Definition, facts.Now) {
+		arrow := flow.Arrow{From: box.Subject, To: b.Destination(to.ARN), DeadLetters: true}
+		if facts.AccessEnforced && to.Denial.Denied() {
 			arrow.Problem = flow.Denied
 		}
 		b.AddArrow(arrow)
 	}
-}
-
-// maySend reports whether a function's role may send failed events to a queue or topic.
-func (s *service) maySend(f *function.Function, to target.Destination, now sqs.Time) (allowed bool) {
-	key, action := raftfsm.ResourceKey{Account: to.Account, Name: to.Name, Topic: to.Kind == target.Topic}, "sqs:SendMessage"
-	if key.Topic {
-		action = "sns:Publish"
-	}
-	s.node.View(func(v raftfsm.View) {
-		scope := v.Settings().ARNs()
-		as := servicerole.Assumption{RoleARN: f.RoleARN, SourceARN: f.ARN(scope), Identities: v.Identities(), Scope: scope, Now: now}
-		allowed = s.roles.Decide(as, v.Resource(key).Parsed(), nil, action).Denial == ""
-	})
-	return allowed
 }
 
 // addDenials marks the arrows of denied mappings and subscriptions.

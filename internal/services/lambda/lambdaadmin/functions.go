@@ -163,19 +163,8 @@ func (s *service) getFunction(w http.ResponseWriter, r *http.Request) {
 			details.OnFailureARN, details.MaximumRetryAttempts = c.OnFailure, c.MaxRetries
 			details.MaximumEventAgeMS = int64(*cmp.Or(c.MaxAgeSeconds, new(0))) * 1000
 		}
-		details.NoEffect = hostingOptions(created)
 	}
 	s.port.Respond(w, details)
-}
-
-// hostingOptions returns the names of the options that a function stores only for the clients that set them.
-func hostingOptions(f *function.Function) []string {
-	var members map[string]json.RawMessage
-	_ = json.Unmarshal([]byte(f.Attributes), &members) // the API wrote the object
-	return slices.DeleteFunc([]string{
-		"Runtime", "Handler", "Environment", "Layers", "MemorySize", "EphemeralStorage", "Architectures", "VpcConfig", "FileSystemConfigs",
-		"ImageConfigResponse", "KMSKeyArn", "TracingConfig", "LoggingConfig", "SnapStart",
-	}, func(name string) bool { return members[name] == nil })
 }
 
 func (s *service) getEnvironment(w http.ResponseWriter, r *http.Request) {

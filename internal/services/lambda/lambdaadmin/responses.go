@@ -50,15 +50,14 @@ type FunctionDetails struct {
 	ARN string `json:"arn"`
 
 	// The definition of a created function. Function has the limits that apply.
-	RoleARN              string   `json:"role_arn,omitempty"`
-	Policy               string   `json:"policy,omitempty"`
-	ConfiguredTimeoutMS  int64    `json:"configured_timeout_ms,omitempty"`
-	ReservedConcurrency  *int     `json:"reserved_concurrency,omitempty"`
-	OnFailureARN         string   `json:"on_failure_arn,omitempty"`
-	DeadLetterARN        string   `json:"dead_letter_arn,omitempty"`
-	MaximumRetryAttempts *int     `json:"maximum_retry_attempts,omitempty"`
-	MaximumEventAgeMS    int64    `json:"maximum_event_age_ms,omitempty"`
-	NoEffect             []string `json:"no_effect,omitempty"` // options that are only stored and returned
+	RoleARN              string `json:"role_arn,omitempty"`
+	Policy               string `json:"policy,omitempty"`
+	ConfiguredTimeoutMS  int64  `json:"configured_timeout_ms,omitempty"`
+	ReservedConcurrency  *int   `json:"reserved_concurrency,omitempty"`
+	OnFailureARN         string `json:"on_failure_arn,omitempty"`
+	DeadLetterARN        string `json:"dead_letter_arn,omitempty"`
+	MaximumRetryAttempts *int   `json:"maximum_retry_attempts,omitempty"`
+	MaximumEventAgeMS    int64  `json:"maximum_event_age_ms,omitempty"`
 }
 
 // FunctionEnvironment is the response of GET /functions/{account}/{name}/environment.

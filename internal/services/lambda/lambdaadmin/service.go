@@ -13,7 +13,6 @@ import (
 	"holdfast.internal/internal/cluster/worker"
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/pure/binding"
-	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/internal/trouble/flow"
@@ -30,7 +29,6 @@ type service struct {
 	port        adminapi.Port
 	poller      *lambdaworker.Poller
 	authorizer  invocation.Authorizer
-	roles       servicerole.Cache
 	leaderStats func(ctx context.Context, uuids []string) (statsByUUID, error)
 	latestStats atomic.Pointer[timedStats] // fetched for the findings, and reused by the map
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"math"
-
 )
 
 // CheckFunction runs the validation that needs no cluster on a JSON object with the members of CreateFunction,
