@@ -35,6 +35,7 @@ func (s *service) changeFunction(operation binding.Operation) http.HandlerFunc {
 		}
 		switch outcome, err := s.node.Do(r.Context(), c); {
 		case errors.Is(err, raftfsm.ErrNotInForce):
+			w.Header().Set("x-holdfast-outcome", "not-applied")
 			s.port.Reject(w, http.StatusServiceUnavailable, fmt.Sprintf("changing a single function needs state version %d, "+
 				"which the cluster has not reached; until then, use `holdfast settings set lambda`", binding.Version))
 		case err != nil:
