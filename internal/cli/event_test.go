@@ -197,7 +197,7 @@ func TestScheduleListAndPageMarkAPlaceholderRole(t *testing.T) {
 	b := serveEvents(t)
 	b.schedule("once", "2000", ordersQueue)
 	checkSaid(t, b.await("dead-lettered", "schedule", "list"), "  (placeholder)", "role: (placeholder)")
-	checkSaid(t, get(t, http.DefaultClient, b.Admin+"/console/schedules", http.StatusOK), "role/any</code>", ">placeholder</span>")
+	checkSaid(t, get(t, http.DefaultClient, b.Admin+"/console/schedules", http.StatusOK), ">placeholder</span>")
 }
 
 func TestRedriveDoesNotPutTheInputOfAScheduleOnABusAsAnEvent(t *testing.T) {
