@@ -10,7 +10,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/lib/ctxtime"
-	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
@@ -24,7 +24,7 @@ const (
 	simEnforcedEntries = 60
 )
 
-func (s *simEventBridge) hasRoles() bool { return s.w.plan.version >= target.RoleVersion }
+func (s *simEventBridge) hasRoles() bool { return s.w.plan.version >= binding.Version }
 
 // bind binds the targets in commands to simTargetRole, except for functions.
 func (s *simEventBridge) bind(commands []raftfsm.Command) {
@@ -46,7 +46,7 @@ func (s *simEventBridge) changeRole(ctx context.Context, c *simClient) {
 		[]iam.Change{iam.CreateRole{Account: simAccount, Role: simTargetRole, Trust: trust("events")}, allow("*")},
 		[]iam.Change{allow(oneOf(c.random, "*", "sqs:*", "events:*"))},
 		[]iam.Change{iam.UpdateRole{Account: simAccount, Role: simTargetRole, Trust: new(trust(oneOf(c.random, "events", "events", "lambda")))}},
-		[]iam.Change{iam.DeleteRole{Account: simAccount, Role: simTargetRole, Force: true}},
+		[]iam.Change{iam.DeleteRolePolicy{Account: simAccount, Role: simTargetRole, Policy: "send"}, iam.DeleteRole{Account: simAccount, Role: simTargetRole}},
 	)})
 	ctxtime.Sleep(ctx, time.Second)
 }
@@ -69,7 +69,7 @@ func (p *simReplay) replayEnforced(log []*raft.Log) {
 			}
 		}
 	}
-	if len(puts) == 0 || len(updates) == 0 || p.w.plan.version < target.RoleVersion {
+	if len(puts) == 0 || len(updates) == 0 || p.w.plan.version < binding.Version {
 		return
 	}
 	var now sqs.Time

@@ -88,5 +88,5 @@ func TestFunctionFormsNameTheStateVersionTheyNeed(t *testing.T) {
 	s := startSite(t, services.All(), cluster.Config{Ephemeral: true, Seed: seed})
 	s.await("readiness", func() bool { ready, _ := s.node.Ready(); return ready })
 	s.submit(s.get("/functions/create"), "Name", "f", "URL", "http://127.0.0.1:21300/").
-		want(503, "needs state version 6", "holdfast settings set lambda", "Nothing was changed").lacks("ChangeFunctionURL")
+		want(409, "needs state version 6", "holdfast settings set lambda", "Nothing was changed").lacks("ChangeFunctionURL")
 }

@@ -96,8 +96,8 @@ type outcome struct {
 	rejection   string
 	warning     string
 
-	redrivePolicy string         // the queue's RedrivePolicy when the queue was read
-	oldGrants     []policyChange // the removals that wait for the functions
+	redrivePolicy string       // the queue's RedrivePolicy when the queue was read
+	oldGrants     []Difference // the removals that wait for the functions
 }
 
 // add enters a resource into the report, and reports whether it matches the file now.

@@ -35,7 +35,7 @@ func trusting(services ...string) string {
 
 var (
 	createSender = iam.CreateRole{Account: account, Role: "sender", Trust: trusting("events", "scheduler")}
-	deleteSender = iam.DeleteRole{Account: account, Role: "sender", Force: true}
+	deleteSender = iam.DeleteRole{Account: account, Role: "sender"}
 	senderMayAll = senderMay(admintest.Statement("Allow", "*", "*"))
 )
 
@@ -130,6 +130,7 @@ func TestBoundTargetFollowsItsRole(t *testing.T) {
 			{senderMay(admintest.Statement("Allow", "sqs:SendMessage", spareQueue)), "is not authorized to perform sqs:SendMessage"},
 			{senderMayAll, ""},
 			{iam.UpdateRole{Account: account, Role: "sender", Trust: new(trusting("scheduler"))}, "does not trust events.amazonaws.com"},
+			{iam.DeleteRolePolicy{Account: account, Role: "sender", Policy: "p"}, "does not trust"},
 			{deleteSender, "does not exist"},
 			{createSender, "is not authorized"},
 			{senderMayAll, ""},
@@ -254,8 +255,10 @@ func TestPendingInvocationsKeepTheirRoleWhenTheTargetMovesToAQueue(t *testing.T)
 		n.putEvent()
 		n.Must(nil, n.patternRule(guardedQueue, ""))
 		replica{n.machine, n.T}.restored().View(func(v raftfsm.View) {
-			if call := v.Topics().Outbox(targetKey(v, "source")).Call(1); call.Endpoint != guardedFunction || call.RoleARN != senderRole {
-				n.T.Errorf("got a call of %q as %q, want the former function and role", call.Endpoint, call.RoleARN)
+			key := targetKey(v, "source")
+			from, _ := v.Topics().Invoker(v.Settings().ARNs(), key)
+			if _, endpoint := v.Topics().Outbox(key).Endpoint(); endpoint != guardedFunction || from.RoleARN != senderRole || from.Predates {
+				n.T.Errorf("got a call of %q by %+v, want the former function and role", endpoint, from)
 			}
 		})
 	})
