@@ -103,6 +103,7 @@ func TestDocsMetrics(t *testing.T) {
 		labels = slices.DeleteFunc(labels, func(name string) bool { return name == "le" })
 		rows = append(rows, []string{table.Code(family[1]), family[3], strings.Join(labels, ", "), family[2]})
 	}
+	rows = append(rows, []string{table.Code(findingsMetric), "gauge", "account, kind, resource", findingsHelp + " Only the leader reports this metric."})
 	table.Check(t, "../../../../docs/metrics.md", "holdfast_lambda", rows)
 }
 

@@ -21,6 +21,8 @@ import (
 	"holdfast.internal/trouble"
 )
 
+const findingsMetric, findingsHelp = "holdfast_lambda_findings", "Active problems found on a function."
+
 // statsByUUID holds statistics by mapping UUID. Mappings that the leader has not adopted yet are absent.
 type statsByUUID = map[string]lambdaworker.MappingStats
 
@@ -56,7 +58,7 @@ func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
 		},
 		Resources: []adminapi.ResourceType{{
 			Type: flow.FunctionSubject, Lookup: s.lookupFunction,
-			Metric: "holdfast_lambda_findings", MetricLabel: "resource", MetricHelp: "Active problems found on a function.",
+			Metric: findingsMetric, MetricLabel: "resource", MetricHelp: findingsHelp,
 		}},
 		Denied:  s.wouldBeDenied,
 		FindARN: s.findMapping,
