@@ -80,7 +80,7 @@ func unusable(f *invocation.Function) trouble.Problem {
 	key := f.Key()
 	p := trouble.Problem{Kind: "function-held", Severity: trouble.Warning, Subject: functionSubject(key)}
 	p.Describe = func(site trouble.Site) (string, string) {
-		return "The function's reserved concurrency is zero, so its deliveries wait. Those of rules and schedules fail at their maximum age. " +
+		return "The function's reserved concurrency is zero, so its deliveries wait. They fail at their maximum age, or after 23 days. " +
 			"Raise the concurrency, or remove it (aws lambda delete-function-concurrency).", showFunction(key.Account, key.Name, site)
 	}
 	if !f.HasURL() {
