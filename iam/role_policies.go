@@ -29,7 +29,7 @@ func (c DetachRolePolicy) apply(d *draft) *Error {
 	if err != nil {
 		return err
 	}
-	return detach(&r.Attached, c.Policy, ReasonNotAttachedToRole)
+	return detach(&r.Attached, c.Policy, Missing(ReasonNotAttachedToRole, c.Policy))
 }
 
 // PutRolePolicy adds or replaces an inline policy. The proposer must have validated the document by parsing it.

@@ -57,13 +57,13 @@ func (c DetachPolicy) apply(d *draft) *Error {
 	if err != nil {
 		return err
 	}
-	return detach(&u.Attached, c.Policy, ReasonNotAttached)
+	return detach(&u.Attached, c.Policy, Missing(ReasonNotAttached, c.Policy))
 }
 
-func detach(attached *[]string, name string, notAttached Reason) *Error {
+func detach(attached *[]string, name string, notAttached *Error) *Error {
 	i, found := slices.BinarySearchFunc(*attached, name, CompareNames)
 	if !found {
-		return Missing(notAttached, name)
+		return notAttached
 	}
 	*attached = slices.Delete(*attached, i, i+1)
 	return nil
