@@ -11,6 +11,8 @@ import (
 	"holdfast.internal/internal/httpapi/awsapi"
 )
 
+const uploadAdvice = " Holdfast does not keep or run the code, so upload a small placeholder instead."
+
 // handleUnreadable is the ErrorHandler of the HTTP server.
 func (s *Server) handleUnreadable(ctx *fasthttp.RequestCtx, err error) {
 	s.rejectUnreadable(ctx, s.heads.take(&ctx.Request.Header), err)
@@ -30,7 +32,7 @@ func (s *Server) rejectUnreadable(ctx *fasthttp.RequestCtx, head head, err error
 	case errors.Is(err, fasthttp.ErrBodyTooLarge):
 		text := fmt.Sprintf("The request body exceeds the size limit of %d bytes.", s.maxOnWire(&ctx.Request.Header, head.route))
 		if head.route.HasUpload() {
-			text += " Holdfast does not keep or run the code, so upload a small placeholder instead."
+			text += uploadAdvice
 		}
 		s.api.Reject(ctx, head.route, awsapi.TooLarge.With(text))
 	case errors.Is(err, awsapi.ErrRequestMemory):
@@ -38,6 +40,10 @@ func (s *Server) rejectUnreadable(ctx *fasthttp.RequestCtx, head head, err error
 	case errors.As(err, &small):
 		s.api.SetCommonHeaders(&ctx.Response.Header)
 		s.respondUnparsed(&ctx.Response, fasthttp.StatusRequestHeaderFieldsTooLarge, "RequestHeaderSectionTooLarge", "The request line and headers exceed the size limit of 8192 bytes.")
+	case slow && head.route.HasUpload():
+		s.api.Reject(ctx, head.route, awsapi.Timeout.With("The server timed out waiting for the request."+uploadAdvice))
+	case head.route.HasUpload():
+		s.api.Reject(ctx, head.route, awsapi.MalformedRequest.With("The request body is incomplete."))
 	case slow:
 		s.api.Reject(ctx, head.route, awsapi.Timeout.With(""))
 		ctx.Response.Header.Set("x-amzn-query-error", "RequestTimeout;Sender") // set even if the headers never arrived

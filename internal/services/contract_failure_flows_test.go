@@ -65,7 +65,7 @@ func failureQueueFlow() *flow {
 }
 
 // failureCycleFlow subscribes two functions to the two topics that are their failure destinations. Each function passes
-// an event on to the other topic, where it fails twice more. It must go no further, or each round would double it.
+// an event on to both topics, where it fails four more times. It must go no further, or each round would multiply it.
 func failureCycleFlow() *flow {
 	subscribe := func(c *tenant, topic, function string) {
 		response, err := c.sns("Subscribe", "TopicArn", c.arn("sns", topic), "Protocol", "lambda", "Endpoint", c.arn("lambda", "function:"+function),
@@ -84,7 +84,7 @@ func failureCycleFlow() *flow {
 			}
 		},
 		submit: func(c *tenant, size int) (int, error) {
-			return 4, errorOf(c.sns("Publish", "TopicArn", c.arn("sns", "failed"), "Message", c.text(size)))
+			return 8, errorOf(c.sns("Publish", "TopicArn", c.arn("sns", "failed"), "Message", c.text(size)))
 		},
 		change: func(c *tenant) int {
 			c.must(errorOf(c.rest(http.MethodPut, concurrencyOfF, object{"ReservedConcurrentExecutions": 0})))

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -335,6 +336,8 @@ func TestFunctionRequestsAreAuthorizedAndAudited(t *testing.T) {
 		{"lambda:GetPolicy", f, "", "GET", pathOfF + "/policy", ""},
 		{"lambda:RemovePermission", f, `"lambda:Principal":"sns.amazonaws.com"`, "DELETE", pathOfF + "/policy/s", ""},
 		{"lambda:PutFunctionEventInvokeConfig", f, "", "PUT", eventInvokeOfF + "?Qualifier=%24LATEST", `{}`},
+		{"sqs:SendMessage", queuePrefix + "q", "", "PUT", eventInvokeOfF, `{"DestinationConfig":{"OnFailure":{"Destination":"` + queuePrefix + `q"}}}`},
+		{"sqs:SendMessage", queuePrefix + "q", "", "PUT", pathOfF + "/configuration", `{"DeadLetterConfig":{"TargetArn":"` + queuePrefix + `q"}}`},
 		{"lambda:GetFunctionEventInvokeConfig", f, "", "GET", eventInvokeOfF, ""},
 		{"lambda:DeleteFunctionEventInvokeConfig", f, "", "DELETE", eventInvokeOfF, ""},
 		{"lambda:TagResource", f, `"aws:RequestTag/x":"y"`, "POST", tagsOfF, `{"Tags":{"x":"y"}}`},
@@ -366,6 +369,28 @@ func TestFunctionRequestsAreAuthorizedAndAudited(t *testing.T) {
 	}
 	if secret := regexp.MustCompile(`hunter2|YWJj`).Find(m.trail.Bytes()); secret != nil {
 		t.Errorf("the audit log has %s", secret)
+	}
+}
+
+func TestListsOmitTheEnvironmentOfAFunctionThatTheCallerMayNotRead(t *testing.T) {
+	m := startWithFunction(t, `"Environment":{"Variables":{"A":"hunter2"}}`)
+	const everything = `{"Effect":"Allow","Action":"*","Resource":"*"}`
+	for _, path := range []string{functionsPath, pathOfF + "/versions"} {
+		m.allow(account, everything)
+		m.send(userKey, "lambda", "GET", path, "", `^200 .*hunter2`)
+		m.allow(account, everything, `{"Effect":"Deny","Action":"lambda:GetFunctionConfiguration","Resource":"`+lambdaPrefix+`function:f"}`)
+		m.send(userKey, "lambda", "GET", path, "", `^200 .*"FunctionName":"f"[^h]*(h[^u][^h]*)*$`)
+	}
+}
+
+func TestTruncatedUploadIsRejectedInLambdasProtocol(t *testing.T) {
+	conn := startLambda(t).beginRequest(functionsPath, 1<<20, `{"Code":{"ZipFile":"`+strings.Repeat("A", 1<<17))
+	testenv.Must(t, conn.(*net.TCPConn).CloseWrite())
+	response, err := http.ReadResponse(bufio.NewReader(conn), nil)
+	testenv.Must(t, err)
+	defer response.Body.Close()
+	if text, _ := io.ReadAll(response.Body); response.StatusCode != http.StatusBadRequest || !json.Valid(text) {
+		t.Errorf("got %d %s, want a JSON error", response.StatusCode, text)
 	}
 }
 

@@ -123,6 +123,6 @@ func (r *recoverReport) conclusion() string {
 // revocationWarning returns the warning of commands that roll a cluster back to an earlier state. That state has no
 // record of later revocations, so the warning is printed regardless of its contents.
 func revocationWarning(when string) string {
-	return "Warning: access keys and tokens that were revoked " + when + " are valid again, and changes to users, policies " +
+	return "Warning: access keys, sessions and tokens that were revoked " + when + " are valid again, and changes to users, roles, policies " +
 		"and the access setting are undone. Repeat them before clients can reach the node."
 }

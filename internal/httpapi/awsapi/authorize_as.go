@@ -25,6 +25,16 @@ func (r *Request) Permits(action string, key raftfsm.ResourceKey) bool {
 	return !r.Enforced() || r.decideOn(resource, action, resource.Parsed()).Allowed()
 }
 
+// RejectIfDenied fails the request if the caller is explicitly denied an action that something else will perform at its
+// request. It requires no Allow.
+func (r *Request) RejectIfDenied(action string, key raftfsm.ResourceKey) error {
+	if !r.Enforced() {
+		return nil
+	}
+	resource := r.server.broker.Resource(key)
+	return r.rejectExplicitDeny(r.decideOn(resource, action, resource.Parsed()), action, resource.Parsed().ARN)
+}
+
 func (r *Request) decideOn(resource *raftfsm.Resource, action string, named *policy.Resource) policy.Verdict {
 	v := policy.Decide(r.query(action, named))
 	r.addPremise(resource.Premise(v.ReadTags))

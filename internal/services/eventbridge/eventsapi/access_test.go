@@ -108,7 +108,8 @@ func TestOtherAccountSeesOnlyItsOwnRulesAndCannotInvokeFunctions(t *testing.T) {
 			c.t.Errorf("got %q", got)
 		}
 
-		const denied = "AccessDeniedException: While access is enforced, only the cluster's own account can have a function as a target."
+		const denied = "AccessDeniedException: While access is enforced, only the cluster's own account can have a function as a target, " +
+			"unless the function was created in the target's account or is bound as ACCOUNT/NAME. Create the function first."
 		other.reject("EnableRule", `{"Name":"r"}`, denied)
 		other.reject("PutRule", `{"Name":"r","EventPattern":$shop}`, denied)
 		other.reject("PutTargets", `{"Rule":"r","Targets":[`+function+`]}`, denied)

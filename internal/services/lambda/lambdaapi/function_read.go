@@ -127,7 +127,11 @@ func newFunctionPage(r *awsapi.Request) (*functionPage, error) {
 func (p *functionPage) isFull() bool { return len(p.items) >= p.limit || p.size >= maxPageAttributes }
 
 func (p *functionPage) add(r *awsapi.Request, d *definition, qualifier string) {
-	p.items, p.size = append(p.items, d.configuration(r, qualifier)), p.size+len(d.Attributes)
+	c := d.configuration(r, qualifier)
+	if c.Environment != nil && !r.Permits("lambda:GetFunctionConfiguration", raftfsm.KeyOf(d.ResourceID())) {
+		c.Environment = nil // it often has secrets
+	}
+	p.items, p.size = append(p.items, c), p.size+len(d.Attributes)
 }
 
 // respond sends the page as the given member. next is the first item of the next page, or empty if there is none.

@@ -40,7 +40,8 @@ func (d *definition) checkRole(r *awsapi.Request, in *functionInput) error {
 	return d.checkDestination(r, d.DeadLetterARN, "The provided execution role")
 }
 
-// checkDestination checks that the function's role can send failed events to an ARN. subject begins a denial.
+// checkDestination checks that the function's role can send failed events to an ARN, and that the caller is not
+// denied that. subject begins a denial of the role.
 func (d *definition) checkDestination(r *awsapi.Request, arn, subject string) error {
 	a, ok := arns.Parse(arn)
 	switch {
@@ -55,6 +56,9 @@ func (d *definition) checkDestination(r *awsapi.Request, arn, subject string) er
 	if r.Enforced() && destination.Denial.Denied() { // before the check of existence, which would reveal the names in other accounts
 		_, action, _ := strings.Cut(destination.Action, ":")
 		return errInvalidParameter.With(subject + " does not have permissions to call " + action + " on " + arn + ": " + destination.Denial.Cause + ".")
+	}
+	if err := r.RejectIfDenied(destination.Action, raftfsm.ResourceKey{Account: a.Account, Name: a.Resource, Topic: a.Service == "sns"}); err != nil {
+		return err
 	}
 	if !destination.Exists {
 		return errInvalidParameter.With("The destination ARN " + arn + " is invalid: it does not exist.")

@@ -56,7 +56,7 @@ func deny(r *request, d awsapi.Denial) error {
 	if !r.Caller.Signed {
 		return sns.Refuse(snsMissingToken, sns.ReasonUnsigned)
 	}
-	return shapeOf(sns.AuthorizationError).With(d.Message("SNS:" + strings.TrimPrefix(d.Action, "sns:")))
+	return shapeOf(sns.AuthorizationError).With(d.Message(strings.Replace(d.Action, "sns:", "SNS:", 1)))
 }
 
 func appendError(r *request, buf []byte, e awsapi.Error) []byte {
