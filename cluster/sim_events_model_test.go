@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/services/eventbridge/events"
 	"holdfast.internal/internal/services/eventbridge/scheduler"
 	"holdfast.internal/raftfsm"
@@ -27,6 +28,8 @@ type simEventsModel struct {
 	now   sqs.Time // cluster time of the latest entry
 	err   error    // the first violation
 
+	countsErrors bool // the state version of the latest entry has handler errors
+
 	executed map[simAcknowledgement]bool
 	timers   map[string]*simTimer // by the name of the schedule or rule
 	disabled map[string]bool      // disabled event-pattern rules, by name
@@ -34,6 +37,7 @@ type simEventsModel struct {
 	owed     map[simEventCopy]int // number of expected messages that have not arrived yet
 	calls    map[string]sqs.Time  // due time of each expected Lambda call, by simPayload.key
 	failed   map[string]bool      // the calls that have reached a failure destination or dead-letter queue
+	mustFail map[string]bool      // the calls whose handler throws, unless an earlier state version may count that as delivered
 
 	spentTokens map[scheduler.Token]bool // client tokens of deletions, and of creations whose schedule has deleted itself
 }
@@ -60,7 +64,7 @@ func newSimEventsModel(reach func(string)) *simEventsModel {
 	return &simEventsModel{
 		reach: reach, executed: map[simAcknowledgement]bool{}, timers: map[string]*simTimer{},
 		disabled: map[string]bool{}, events: map[sns.MessageID]bool{}, owed: map[simEventCopy]int{},
-		calls: map[string]sqs.Time{}, failed: map[string]bool{}, spentTokens: map[scheduler.Token]bool{},
+		calls: map[string]sqs.Time{}, failed: map[string]bool{}, mustFail: map[string]bool{}, spentTokens: map[scheduler.Token]bool{},
 	}
 }
 
@@ -74,7 +78,7 @@ func (m *simEventsModel) follow(committed []*simEntry) {
 		if e.applied == nil || e.Index <= m.index {
 			continue
 		}
-		m.index, m.now = e.Index, max(m.now, e.at)
+		m.index, m.now, m.countsErrors = e.Index, max(m.now, e.at), e.version >= binding.Version
 		// Steps do not record which command of an entry caused them. Firings are checked before the entry's commands,
 		// because they were proposed earlier. Events are checked after the commands that put them.
 		m.eachMessage(e, func(queue string) bool { return queue == simFiredQueue }, m.fire)
@@ -271,7 +275,8 @@ func (m *simEventsModel) route(id sns.MessageID, bus string) {
 			case simAuditBus:
 				m.route(id, name)
 			case simTargetFunction:
-				m.calls[simPayload{ID: id.String()}.key()] = m.now
+				key := simPayload{ID: id.String()}.key()
+				m.calls[key], m.mustFail[key] = m.now, m.countsErrors && simThrows(key)
 			default:
 				m.owed[simEventCopy{id.String(), strings.TrimPrefix(name, "topic:")}]++
 			}
@@ -295,14 +300,14 @@ func (m *simEventsModel) deliver(p simPayload) {
 
 // checkCalls checks the Lambda calls made so far. It returns an error if a call that was due by until has
 // neither succeeded nor been reported as failed.
-func (m *simEventsModel) checkCalls(succeeded map[string]bool, until sqs.Time) error {
-	for key := range succeeded {
+func (m *simEventsModel) checkCalls(ran map[string]bool, until sqs.Time) error {
+	for key := range ran {
 		if from, ok := m.calls[key]; !ok || from > m.now {
 			m.failf("event: the function was called for %s, which no committed entry causes", key)
 		}
 	}
 	for key, from := range m.calls {
-		if from <= until && !succeeded[key] && !m.failed[key] {
+		if from <= until && (!ran[key] || m.mustFail[key]) && !m.failed[key] {
 			return fmt.Errorf("the function has not handled %s", key)
 		}
 	}

@@ -113,7 +113,7 @@ type simEventBridge struct {
 
 	// The following fields are guarded by simWorld.mu.
 	acknowledged map[simAcknowledgement]bool
-	calls        map[string]bool // whether a Lambda call has succeeded, by simPayload.key
+	calls        map[string]bool // whether the handler has run to its end or thrown, by simPayload.key
 }
 
 // simAcknowledgement identifies a command in the log.
@@ -301,16 +301,16 @@ func (s *simEventBridge) callFunction(ctx context.Context, r delivery.Request) d
 	var fails bool
 	var took time.Duration
 	s.w.locked(func() {
-		succeeded, called := s.calls[p.key()]
-		s.calls[p.key()], fails, took = succeeded, !called && s.w.dice.IntN(5) == 0, time.Millisecond<<s.w.dice.IntN(10)
+		ran, called := s.calls[p.key()]
+		s.calls[p.key()], fails, took = ran, !called && s.w.dice.IntN(5) == 0, time.Millisecond<<s.w.dice.IntN(10)
 	})
 	if !ctxtime.Sleep(ctx, took) || fails {
 		return delivery.Result{Class: delivery.Retryable, Cause: delivery.TimedOut}
 	}
+	s.w.locked(func() { s.calls[p.key()] = true })
 	if simThrows(p.key()) {
 		return simHandlerError
 	}
-	s.w.locked(func() { s.calls[p.key()] = true })
 	return simResponses[0]
 }
 

@@ -50,6 +50,7 @@ type simEntry struct {
 	// The entry's effects on simRaft.reference, set once checkDigests has applied it.
 	applied    *raftfsm.Applied
 	at         sqs.Time
+	version    uint32
 	operations []*simOperation
 	steps      []raftfsm.Step
 }
@@ -298,6 +299,7 @@ func (r *simRaft) checkDigests() {
 		}
 		r.reference.Watch(func(s raftfsm.Step) { e.steps = append(e.steps, s) })
 		e.applied, _ = r.reference.Apply(&e.Log).(*raftfsm.Applied)
+		e.version = r.reference.Version()
 		if err := e.decodeOperations(); err != nil {
 			r.failf("entry %d: %v", e.Index, err)
 		}
