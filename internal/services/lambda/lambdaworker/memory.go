@@ -19,16 +19,18 @@ const (
 // because a message's size is unknown until it is read. The rest holds encoded records.
 //
 // A function may add a record only while it holds fewer bytes than are free. A hung function therefore takes about half
-// of what the others have left. The same rule for accounts keeps one with many hung functions from taking the reserve.
-// The budget is exceeded by at most one record. A batch never waits for memory: it ends early instead.
+// of what the others have left. Many hung functions can take it all, so there is a reserve on top of the budget, to which
+// the same rule applies for accounts. Each is exceeded by at most one record. A batch never waits for memory: it ends
+// early instead.
 type memory struct {
 	readers chan struct{}
-	reserve int // the last bytes, for which an account is limited like a function
 
 	mu        sync.Mutex
 	free      int
+	reserve   int            // free bytes of the reserve
 	held      map[string]int // bytes held, keyed by delivery.FunctionLimits.Group
 	byAccount share.Usage
+	borrowed  share.Usage   // the part of byAccount that is from the reserve
 	freed     chan struct{} // closed by the next release; nil if there are no waiters
 }
 
@@ -37,12 +39,12 @@ func newMemory(nodeMemory int64) *memory {
 	records := total - total/4
 	return &memory{
 		readers: make(chan struct{}, max(total/4/readerBytes, 1)), reserve: records / 8,
-		free: records, held: map[string]int{}, byAccount: share.Usage{},
+		free: records, held: map[string]int{}, byAccount: share.Usage{}, borrowed: share.Usage{},
 	}
 }
 
 func (m *memory) hasRoom(account, function string) bool {
-	return m.held[function] < m.free && (m.free > m.reserve || m.byAccount[account] < m.free)
+	return m.held[function] < m.free || m.byAccount[account] < m.reserve
 }
 
 // await waits until the function may add a record, and returns false if ctx is done first.
@@ -72,16 +74,24 @@ func (m *memory) tryAcquire(account, function string, bytes int) bool {
 	if !m.hasRoom(account, function) {
 		return false
 	}
+	if m.held[function] < m.free {
+		m.free -= bytes
+	} else {
+		m.reserve -= bytes
+		m.borrowed.Add(account, bytes)
+	}
 	m.held[function] += bytes
 	m.byAccount.Add(account, bytes)
-	m.free -= bytes
 	return true
 }
 
 func (m *memory) release(account, function string, bytes int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.free += bytes
+	repaid := min(bytes, m.borrowed[account])
+	m.borrowed.Add(account, -repaid)
+	m.reserve += repaid
+	m.free += bytes - repaid
 	m.byAccount.Add(account, -bytes)
 	if m.held[function] -= bytes; m.held[function] == 0 {
 		delete(m.held, function)
