@@ -77,8 +77,8 @@ func (a *admission) holdsAccepted() bool {
 	return a.pending() >= a.short.acceptedPending
 }
 
-// admitAccepted is like admit, for already accepted work. It reserves no bytes, because each of the leader's workers
-// proposes only one command at a time.
+// admitAccepted is like admit, for already accepted work. It reserves no bytes, because the leader's workers bound
+// their own proposals: one at a time, except for the courier's failure messages, which each hold one of its slots.
 func (a *admission) admitAccepted(ctx context.Context, expired <-chan time.Time) error {
 	for a.holdsAccepted() {
 		select {

@@ -35,7 +35,7 @@ var invocationOutcomes = map[Outcome]string{
 	failureDestinationUnfit:  "the function's failure destination is FIFO or damaged",
 	failureTooLarge:          "the message exceeds the MaximumMessageSize of the function's failure destination",
 	failureLoop:              "the event is itself a failure message, which is never sent to a failure topic again",
-	failureTopicCongested:    "the function's failure topic has too many unfinished fan-outs",
+	failureTopicCongested:    "the function's failure topic has too many unfinished fan-outs, or the cluster too many pending deliveries",
 }
 
 // delayInvocation applies a report of a handler error. As in Lambda, the first retry comes after one minute, and the
@@ -145,6 +145,9 @@ func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, le
 		j = o.noteHandlerError(s.now, j, &c.Report)
 	}
 	why := c.Report.Verdict.endsInvocation(j)
+	if o.topic.isInternal() {
+		why = why.forTarget(j.Status)
+	}
 	if sent {
 		s.countSentFailure(at, o, why)
 	} else {
@@ -192,6 +195,8 @@ func (s *State) routeFailure(at *Moment, c *EndInvocation, m FailureMessage, lef
 		return r, failureLoop
 	case r.topic != nil && len(r.topic.fanOuts) > 0 && s.isCongested(r.topic) && s.holdsTooManyCopies(at, r.topic):
 		return r, failureTopicCongested // unlike a pending delivery, an unfinished fan-out keeps its record in memory
+	case r.topic != nil && r.topic.called > 0 && s.atJobLimit(at, to.Account, forAcceptedWork):
+		return r, failureTopicCongested // each subscriber would add a pending delivery
 	case err != nil || Size(message.Text, message.Attributes) > maxSize:
 		return r, failureTooLarge
 	}

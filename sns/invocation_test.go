@@ -37,3 +37,52 @@ func TestFailureMessagesCannotFillMemoryWithUnfinishedFanOuts(t *testing.T) {
 		}
 	}
 }
+
+// endOverdue ends a pending invocation whose function has the failure topic "failed", and returns the outcome.
+func (b *buses) endOverdue(key sns.SubscriptionKey, job uint64) sns.Event {
+	at := b.entry()
+	at.Failures = allowingOutlet{}
+	_, events, _ := b.state.Apply(at, sns.EndInvocation{
+		Report:   sns.Report{Subscription: key, Job: job, Verdict: sns.Overdue},
+		Messages: []sns.FailureMessage{{Destination: toTopic("failed"), Content: sns.AppendMessage(nil, &sns.Message{Text: []byte("x")})}},
+	})
+	return events[len(events)-1]
+}
+
+func TestFailureTopicObeysTheLimitOnPendingDeliveries(t *testing.T) {
+	const limit, subscribers = 100, 20
+	b := newBuses(t)
+	b.state.SetJobLimits(limit, limit)
+	to := target.ParseDestination(toTopic("failed"))
+	failed := sns.TopicKey{Account: to.Account, Name: to.Name}
+	b.must(sns.CreateTopic{Topic: failed})
+	for i := range subscribers {
+		b.must(sns.Subscribe{Topic: failed, Subscription: sns.SubscriptionID{1, byte(i)}, Protocol: sns.Lambda, Endpoint: toFunction(fmt.Sprint("g", i))})
+	}
+	b.put("bus", targetOf("t", toFunction("f")))
+	for range limit / 2 {
+		b.must(eventsFor("bus", "e"))
+	}
+	key, rejected := b.pending()[0].Subscription, 0
+	for job := range uint64(limit / 2) {
+		if e := b.endOverdue(key, job+1); e.Kind == sns.DeliveryFailed && strings.Contains(e.DeadLettering.String(), "pending deliveries") {
+			rejected++
+		}
+	}
+	if got := b.state.JobCount(); got > 2*limit+subscribers || got != (limit/2-rejected)*subscribers {
+		t.Errorf("got %d pending deliveries and %d rejections, want about %d, and the other events rejected", got, rejected, 2*limit)
+	}
+}
+
+func TestOverdueEventOfATargetIsRecordedAsTooOld(t *testing.T) {
+	b := newBuses(t)
+	b.put("bus", targetOf("t", toFunction("f")))
+	b.must(eventsFor("bus", "e"))
+	b.must(eventsFor("bus", "e"))
+	key := b.pending()[0].Subscription
+	lost := b.endOverdue(key, 1)
+	b.subscribe("failed", "q")
+	if sent := b.endOverdue(key, 2); sent.Kind != sns.FailureSent || sent.Outcome != lost.Outcome {
+		t.Errorf("got %+v, want it sent with the cause %q", sent, lost.Outcome)
+	}
+}

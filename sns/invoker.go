@@ -26,7 +26,7 @@ func (s *State) Invoker(scope arns.Scope, key SubscriptionKey) (target.Invoker, 
 		return target.Invoker{Account: t.key.Account, SourceARN: sub.sourceARN(), RoleARN: g.roleARN, NeedsAllow: g.checkPolicy, Predates: !g.honorsDeny}, true
 	default:
 		return target.Invoker{
-			Account: cmp.Or(sub.owner, t.key.Account), SourceARN: scope.Topic(t.key), NeedsAllow: true, Predates: !sub.needsAllow,
+			Account: cmp.Or(sub.owner, t.key.Account), SourceARN: scope.Topic(t.key), NeedsAllow: true, Predates: !sub.needsAllow, Subscription: true,
 		}, true
 	}
 }

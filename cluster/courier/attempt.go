@@ -3,6 +3,7 @@ package courier
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"holdfast.internal/delivery"
@@ -24,6 +25,7 @@ type attempt struct {
 	lane        *lane
 	line        *line // the line whose concurrency limit this attempt counts against
 	releaseSlot func()
+	warnedAt    *atomic.Int64 // of the lane or, for a target, of its endpoint
 	contentType string
 	callee      binding.Callee
 	traced      bool // the request carries the message's trace header
@@ -38,7 +40,10 @@ type attempt struct {
 func newAttempt(v *view, l *lane, o *sns.Outbox, number uint64) *attempt {
 	version := v.Settings().Version
 	a := &attempt{Call: o.Call(number), lane: l, contentType: l.policy.ContentType, traced: version >= traceVersion}
-	a.render = v.Render(&a.Call)
+	a.render, a.warnedAt = v.Render(&a.Call), &l.warnedAt
+	if a.SourceARN != "" {
+		a.warnedAt = &l.endpoint.warnedAt
+	}
 	if l.callee != nil {
 		a.callee = l.callee.Callee
 	}
@@ -146,10 +151,10 @@ func (a *attempt) request(message *raftfsm.Rendered) delivery.Request {
 // warn logs a failed attempt, at most once per warnEvery and subscription. All rule and schedule targets of one
 // function share that limit, because each of a million schedules is a separate target.
 func (d *dispatcher) warn(a *attempt, why ...any) {
-	topic, warnedAt := a.Subscription.Topic, &a.lane.warnedAt
+	topic, warnedAt := a.Subscription.Topic, a.warnedAt
 	sender := slog.String("subscription", string(sns.AppendSubscriptionARN(nil, topic.Name, a.Subscription.ID)))
 	if a.SourceARN != "" {
-		warnedAt, sender = &a.line.endpoint.warnedAt, slog.String("source", a.SourceARN)
+		sender = slog.String("source", a.SourceARN)
 	}
 	now, last := d.Now(), warnedAt.Load()
 	if now < sns.Time(last).Add(warnEvery) || !warnedAt.CompareAndSwap(last, int64(now)) {

@@ -11,6 +11,7 @@ import (
 	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/lib/semaphore"
 	"holdfast.internal/internal/pure/arns"
+	accountshare "holdfast.internal/internal/pure/share"
 	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/pure/schedule"
@@ -51,9 +52,10 @@ type dispatcher struct {
 	endpoints endpoints
 	granted   map[*endpoint]func() // function slots acquired for waiting endpoints, as release functions
 	functions functions
-	expired   []*attempt // found in this round, to be ended by goroutines
-	taken     int        // sum of len(lane.taken) over all lanes
-	revision  uint64     // state revision up to which outbox changes have been processed
+	expired   []*attempt         // found in this round, to be ended by goroutines
+	taken     int                // sum of len(lane.taken) over all lanes
+	overdue   accountshare.Usage // the taken jobs that are overdue, by account
+	revision  uint64             // state revision up to which outbox changes have been processed
 }
 
 // view holds the replicated state and the cluster time that one scheduling round uses.
@@ -77,6 +79,7 @@ func newDispatcher(c Config, refused *atomic.Uint64) *dispatcher {
 		timers:    schedule.New(func(a, b *lane) int { return a.key.Compare(b.key) }),
 		endpoints: endpoints{byName: map[string]*endpoint{}},
 		granted:   map[*endpoint]func(){},
+		overdue:   accountshare.Usage{},
 		functions: functions{directory: &invocation.Directory{}, lanes: map[function.Key]map[*lane]struct{}{}, awaitRole: map[string]*deniedRole{}},
 	}
 }
@@ -151,7 +154,7 @@ func (d *dispatcher) followChanges(v *view) {
 	for revision, key := range v.Topics().ChangedSince(d.revision) {
 		if o := v.Topics().Outbox(key); o != nil {
 			if d.lanes[key] == nil {
-				d.lanes[key] = &lane{key: key, account: o.Subscriber(), breaker: breakerOf(o.Health()), createdAt: v.now, taken: map[uint64]struct{}{}}
+				d.lanes[key] = &lane{key: key, account: o.Subscriber(), breaker: breakerOf(o.Health()), createdAt: v.now, taken: map[uint64]bool{}}
 			}
 			d.look(v, d.lanes[key])
 		}
@@ -213,9 +216,12 @@ func (d *dispatcher) next(v *view, l *lane, o *sns.Outbox) (number uint64, at sn
 // reportOverdue reports as many of a lane's overdue jobs as the limits allow, and returns when to check again. Those of
 // a function with failure destinations are left to endExpired.
 func (d *dispatcher) reportOverdue(v *view, l *lane, o *sns.Outbox) (again sns.Time) {
-	jobs, again := l.overdue(v, o, maxTaken-maxRunning-d.taken)
+	// An account stops when it holds as many as are free, because a lane starts nothing while it has an overdue job left.
+	free := maxTaken - maxRunning - d.taken
+	jobs, again := l.overdue(v, o, (free-d.overdue[l.account]+1)/2)
+	d.overdue.Add(l.account, len(jobs))
 	for _, j := range jobs {
-		d.take(l, j.Number)
+		d.take(l, j.Number, true)
 		if _, verdict := l.callee.expiry(o, j); l.callee.hasDestinations() {
 			a := newAttempt(v, l, o, j.Number)
 			a.verdict = verdict
@@ -247,7 +253,7 @@ func (d *dispatcher) dispatch(ctx context.Context, v *view) (more bool) {
 			a := newAttempt(v, l, o, number)
 			a.line, a.releaseSlot = from, releaseSlot
 			l.throttle.spend()
-			d.take(l, number)
+			d.take(l, number, false)
 			l.running++
 			d.endpoints.begin(from, l.account)
 			d.workers.Go(func() { d.finish(a, d.attempt(ctx, a)) })
@@ -279,8 +285,8 @@ func (d *dispatcher) finish(a *attempt, r sns.Report) {
 	d.awaken()
 }
 
-func (d *dispatcher) take(l *lane, number uint64) {
-	l.taken[number] = struct{}{}
+func (d *dispatcher) take(l *lane, number uint64, overdue bool) {
+	l.taken[number] = overdue
 	d.taken++
 }
 
@@ -291,6 +297,9 @@ func (d *dispatcher) release(reports ...sns.Report) {
 	defer d.mu.Unlock()
 	for i := range reports {
 		l := d.lanes[reports[i].Subscription]
+		if l.taken[reports[i].Job] {
+			d.overdue.Add(l.account, -1)
+		}
 		delete(l.taken, reports[i].Job)
 		l.usedAt = now
 		d.timers.Note(l, now)

@@ -4,14 +4,19 @@ import (
 	"context"
 	"time"
 
+	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/pure/clustertime"
+	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
 )
 
 // maxBlockedAge is the age limit of a subscription's deliveries while its function is denied or held. It equals the
 // retry schedule of a function that is down.
 const maxBlockedAge = 23 * 24 * time.Hour
+
+// maxExpiredReads is how often an expired event is read before its failure destinations are skipped.
+const maxExpiredReads = 10
 
 // expiry returns when a pending delivery reaches an age limit, or clustertime.Never, and the verdict with which it
 // then ends. c is nil if the endpoint is not a function.
@@ -49,23 +54,35 @@ func (c *callee) hasDestinations() bool {
 // events may have expired while waiting for one.
 func (d *dispatcher) endExpired(ctx context.Context) {
 	for _, a := range d.expired {
-		d.workers.Go(func() {
-			d.ending.Do(a.lane.account, a.callee.Name, func() { d.sendExpired(ctx, a) })
-		})
+		d.workers.Go(func() { d.endExpiredEvent(ctx, a) })
 	}
 	d.expired = nil
 }
 
-func (d *dispatcher) sendExpired(ctx context.Context, a *attempt) {
+func (d *dispatcher) endExpiredEvent(ctx context.Context, a *attempt) {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts, Verdict: a.verdict}
-	message, err := d.render(a)
-	if err != nil { // a dead-letter queue can take the event without reading it
-		d.reports <- report
-		return
+	for reads := 1; ; reads++ {
+		var err error
+		d.ending.Do(a.lane.account, a.callee.Name, func() { err = d.sendExpired(ctx, a, report) })
+		if err == nil {
+			d.release(report)
+			return
+		}
+		d.warn(a, "err", err)
+		if reads == maxExpiredReads || !ctxtime.Sleep(ctx, endRetry) {
+			d.reports <- report // a dead-letter queue can take the event without reading it
+			return
+		}
+		d.Machine.View(func(v raftfsm.View) { a.render = v.Render(&a.Call) })
 	}
-	f := failure{name: a.callee.Name, message: &message, at: d.Now(), condition: eventAgeExceeded, invocations: int(a.HandlerErrors)}
-	if ctx.Err() == nil {
+}
+
+// sendExpired returns an error if the event cannot be read.
+func (d *dispatcher) sendExpired(ctx context.Context, a *attempt, report sns.Report) error {
+	message, err := d.render(a)
+	if err == nil && ctx.Err() == nil {
+		f := failure{name: a.callee.Name, message: &message, at: d.Now(), condition: eventAgeExceeded, invocations: int(a.HandlerErrors)}
 		d.end(ctx, a.failures, &f, report)
 	}
-	d.release(report)
+	return err
 }

@@ -53,20 +53,22 @@ type functions struct {
 }
 
 func (fs *functions) add(l *lane) {
-	key := l.callee.Key()
-	if fs.lanes[key] == nil {
-		fs.lanes[key] = map[*lane]struct{}{}
+	for _, key := range l.callee.Candidates {
+		if fs.lanes[key] == nil {
+			fs.lanes[key] = map[*lane]struct{}{}
+		}
+		fs.lanes[key][l] = struct{}{}
 	}
-	fs.lanes[key][l] = struct{}{}
 }
 
 func (fs *functions) remove(l *lane) {
 	if l.callee == nil {
 		return
 	}
-	key := l.callee.Key()
-	if delete(fs.lanes[key], l); len(fs.lanes[key]) == 0 {
-		delete(fs.lanes, key)
+	for _, key := range l.callee.Candidates {
+		if delete(fs.lanes[key], l); len(fs.lanes[key]) == 0 {
+			delete(fs.lanes, key)
+		}
 	}
 	fs.stopAwaiting(l)
 	l.callee = nil
@@ -152,12 +154,12 @@ func (l *lane) isOutdated(v *view, o *sns.Outbox) bool {
 func (fs *functions) blockedUntil(v *view, l *lane) sns.Time {
 	c := l.callee
 	switch {
-	case c == nil || !c.HasURL(): // the attempt reports a missing URL
+	case c == nil:
 		return 0
 	case c.Held():
 		c.blocked = sns.Held
 		return v.now.Add(deniedFor)
-	case !fs.directory.Enforced():
+	case !c.HasURL() || !fs.directory.Enforced(): // the attempt reports a missing URL
 		return 0
 	}
 	if revision := roleRevision(v.Identities(), c.from.RoleARN); v.now >= c.decidedUntil || revision != c.roleRevision {

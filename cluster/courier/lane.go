@@ -33,10 +33,10 @@ type lane struct {
 	timeout      time.Duration // timeout of one attempt
 	policy       *sns.JobPolicy
 	throttle     throttle
-	running      int                 // attempts in progress
-	taken        map[uint64]struct{} // jobs that are running or whose report is not yet applied
-	waiting      *waiting            // where the lane is queued; nil if it is not queued
-	waitingSince sns.Time            // since when the lane is queued with no attempt running; otherwise 0
+	running      int             // attempts in progress
+	taken        map[uint64]bool // jobs that are running or whose report is not yet applied; true if overdue
+	waiting      *waiting        // where the lane is queued; nil if it is not queued
+	waitingSince sns.Time        // since when the lane is queued with no attempt running; otherwise 0
 	waits        waits
 	createdAt    sns.Time
 	blockedAt    sns.Time     // when the function was last found denied or held

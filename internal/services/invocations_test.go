@@ -11,7 +11,6 @@ import (
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
-	"holdfast.internal/delivery"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/raftfsm/function"
@@ -297,7 +296,51 @@ func TestOldInvokerOfAnotherAccountObeysTheCreatedFunction(t *testing.T) {
 	}
 }
 
-func TestUpgradeKeepsThePendingInvocationsOfADisabledRule(t *testing.T) {
+func TestBusyOldSubscriptionFollowsTheCreationOfAFunction(t *testing.T) {
+	runDenyNode(t, "", 5, func(n *denyNode) {
+		n.set("access", "open")
+		n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
+		topics := awssns.NewFromConfig(n.SDKConfig(httpapi.Principal{Account: otherAccount}))
+		topic, err := topics.CreateTopic(n.T.Context(), &awssns.CreateTopicInput{Name: new("t")})
+		n.Must(nil, err)
+		n.Must(topics.Subscribe(n.T.Context(), &awssns.SubscribeInput{TopicArn: topic.TopicArn, Protocol: new("lambda"), Endpoint: new(guardedFunction)}))
+		publish := func() {
+			n.Must(topics.Publish(n.T.Context(), &awssns.PublishInput{TopicArn: topic.TopicArn, Message: new("m")}))
+		}
+		n.upgrade()
+		n.set("access", "enforce")
+		n.set("lambda", "guarded=http://127.0.0.1/operator,*=http://127.0.0.1/{account}/{name}")
+		publish()
+		n.expectCalls(1)
+		n.putGuarded(func(f *function.Function) { f.ReservedConcurrency = new(0) })
+		publish()
+		n.expectCalls(0)
+		n.commit(lambda.PutFunction{Function: function.Function{Key: function.Key{Account: otherAccount, Name: "guarded"}, Timeout: time.Second}})
+		n.expectCalls(1)
+	})
+}
+
+func TestOldRuleOfATenantDoesNotReachTheOperatorsFunction(t *testing.T) {
+	runDenyNode(t, "", 5, func(n *denyNode) {
+		n.set("access", "open")
+		n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
+		c := &ruleClient{t: n.T, account: otherAccount, events: eventbridge.NewFromConfig(n.SDKConfig(httpapi.Principal{Account: otherAccount}))}
+		c.putRuleOn("default", "r", eventtypes.Target{Arn: new(tenantFunction)})
+		n.set("access", "enforce")
+		n.upgrade()
+		n.set("lambda", "guarded=http://127.0.0.1/operator,*=http://127.0.0.1/{account}/{name}")
+		own := function.Key{Account: otherAccount, Name: "guarded"}
+		n.commit(lambda.PutFunction{Function: function.Function{Key: own, Timeout: time.Second}})
+		n.Must(c.events.EnableRule(n.T.Context(), &eventbridge.EnableRuleInput{Name: new("r")}))
+		c.putEvent("{}")
+		n.expectCalls(1)
+		n.commit(lambda.DeleteFunction{Key: own})
+		c.putEvent("{}")
+		n.expectCalls(0)
+	})
+}
+
+func TestUpgradeCountsThePendingInvocationsOfADisabledRuleAsLost(t *testing.T) {
 	runDenyNode(t, "", 5, func(n *denyNode) {
 		n.set("access", "open")
 		n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
@@ -308,10 +351,23 @@ func TestUpgradeKeepsThePendingInvocationsOfADisabledRule(t *testing.T) {
 		c.putEvent("{}")
 		n.set("access", "enforce")
 		n.upgrade()
-		time.Sleep(settleTime)
-		n.handler.respond(delivery.Result{Class: delivery.Delivered})
 		time.Sleep(time.Minute)
-		n.expectAccounted(1, 0, 0)
+		n.machine.View(func(v raftfsm.View) {
+			if pending, lost := v.Topics().JobCount(), v.DropTotals().Lost(); pending != 0 || lost != 1 {
+				n.T.Errorf("got %d pending and %d lost, want 0 and 1", pending, lost)
+			}
+		})
+	})
+}
+
+func TestZeroConcurrencyHoldsDeliveriesWithoutAURL(t *testing.T) {
+	runDenyNode(t, "", raftfsm.StateVersion, func(n *denyNode) {
+		n.putGuarded(func(f *function.Function) { f.ReservedConcurrency = new(0) })
+		n.Must(nil, n.functionTarget(guardedFunction, placeholderRole))
+		n.putEvent()
+		n.set("lambda", "other=http://127.0.0.1/other")
+		time.Sleep(settleTime)
+		n.expectAccounted(0, 1, 0)
 	})
 }
 

@@ -41,6 +41,8 @@ type Function struct {
 	// The limits and the entry are zero if the function has no URL.
 	delivery.FunctionLimits
 	Entry binding.Match
+	// Candidates are the functions whose creation, update or deletion can change what the invoker reaches.
+	Candidates [2]function.Key
 
 	foreign bool // the ARN names another account than the one in which the function was looked up
 }
@@ -67,7 +69,7 @@ func (f *Function) Shared() bool { return !f.Created && !strings.Contains(f.Entr
 func (f *Function) Foreign() bool { return f.foreign && !f.Shared() }
 
 // Find returns the function that from invokes by an ARN. While access is enforced, that is another account's only for
-// a subscription or target that predates functions.
+// a subscription that predates functions, or before the state version has them.
 func (d *Directory) Find(from target.Invoker, arn string) Function {
 	a, _ := arns.Parse(arn)
 	_, name, _ := strings.Cut(arn, ":function:")
@@ -76,15 +78,18 @@ func (d *Directory) Find(from target.Invoker, arn string) Function {
 		f.Account, f.Isolated, f.foreign = from.Account, from.Account != d.Settings.Account, from.Account != a.Account
 	}
 	functions := parse(delivery.Rules(d.Settings.Delivery))
-	f.Definition = d.Created.Find(f.Key())
+	f.Candidates = [2]function.Key{f.Key(), {Account: d.Settings.Account, Name: f.Key().Name}}
+	f.Definition = d.Created.Find(f.Candidates[0])
 	isMapping := from.SourceARN == ""
-	if f.Definition == nil && from.Predates && (!isMapping || d.Settings.Version < function.Version) {
-		f.Isolated = false // earlier releases did not stop pending deliveries when access was enforced
+	if f.Definition == nil && from.Predates && (from.Subscription || d.Settings.Version < function.Version) {
+		// Earlier releases did not stop these when access was enforced. A target loses the exemption, because its rule
+		// or schedule can now be enabled again.
+		f.Isolated = false
 	}
 	if f.Definition == nil && !f.Isolated && !isMapping {
 		// An entry without an account is the cluster's function, whose definition applies however it is reached.
 		_, f.Entry = functions.Resolve(f.Callee)
-		own := d.Created.Find(function.Key{Account: d.Settings.Account, Name: f.Key().Name})
+		own := d.Created.Find(f.Candidates[1])
 		if own != nil && f.Shared() && (f.HasURL() || a.Account == own.Account) {
 			f.Account, f.Definition = own.Account, own
 		}
