@@ -45,8 +45,10 @@ func (c PutRolePolicy) apply(d *draft) *Error {
 }
 
 // mayLockOut reports whether the policy could be a Deny that is written to stop a role's sessions. Those are short.
+// In a valid policy, only a statement can have the member Effect.
 func (c PutRolePolicy) mayLockOut() bool {
-	return len(c.Document) <= maxInlineSize && strings.Contains(c.Document, `"Deny"`)
+	compact := strings.NewReplacer(" ", "", "\t", "", "\r", "", "\n", "", "{", ",")
+	return len(c.Document) <= maxInlineSize && strings.Contains(compact.Replace(c.Document), `,"Effect":"Deny"`)
 }
 
 // CheckRoleInlineSize is like CheckInlineSize, for a role.

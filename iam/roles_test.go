@@ -90,8 +90,13 @@ func TestTheFirstSessionKeyStaysUntilItIsRevoked(t *testing.T) {
 
 func TestInlinePoliciesOfRolesAreGrowthExceptForAShortDeny(t *testing.T) {
 	const deny = `{"Statement":{"Effect":"Deny","Action":"*","Resource":"*"}}`
-	for document, want := range map[string]string{deny: "", strings.Replace(deny, "Deny", "Allow", 1): own, deny + strings.Repeat(" ", 2_048): own} {
-		if u := (Update{Changes: []Change{PutRolePolicy{own, "app", "p", document}}}); u.Defines() != want || u.Grows() != (want != "") {
+	for document, want := range map[string]string{
+		deny: "", deny + strings.Repeat(" ", 2_048): own, strings.Replace(deny, "Deny", "Allow", 1): own,
+		strings.Replace(deny, `"Effect":`, "\"Sid\": \"s\",\n\t\"Effect\" : ", 1): "",
+		strings.Replace(deny, `"Effect":`, `"Effect":"Allow","Sid":`, 1):          own,
+	} {
+		changes := []Change{DeleteRolePolicy{own, "app", "p"}, DetachRolePolicy{own, "app", "m"}, PutRolePolicy{own, "app", "p", document}}
+		if u := (Update{Changes: changes}); u.Defines() != want || u.Grows() != (want != "") {
 			t.Errorf("%.80q: got %q and %t, want %q", document, u.Defines(), u.Grows(), want)
 		}
 	}

@@ -82,15 +82,16 @@ func (u Update) Defines() string {
 }
 
 // Grows reports whether an update should wait under backpressure, which is the case if it adds to the state and revokes
-// nothing. Updates are atomic, so an update that replaces a key (an add and a delete) is exempt as a whole.
+// nothing but a role's policies. Updates are atomic, so one that replaces a key (an add and a delete) is exempt as a whole.
 func (u Update) Grows() bool {
 	adds := false
 	for _, c := range u.Changes {
 		switch c := c.(type) {
 		case DeleteAccount, DeleteUser, DeleteKey, DeleteToken, DeletePolicy, DeleteUserPolicy, DetachPolicy,
-			DeleteRole, DeleteRolePolicy, DetachRolePolicy, RevokeSessions, DeleteOIDCProvider:
+			DeleteRole, RevokeSessions, DeleteOIDCProvider:
 			return false
 		case PutUserPolicy, AttachPolicy, AttachRolePolicy: // not growth: a Deny policy is a common way to lock someone out
+		case DeleteRolePolicy, DetachRolePolicy: // these exempt nothing else, or a large policy could replace a small one
 		case PutRolePolicy:
 			adds = adds || !c.mayLockOut()
 		case AddSessionKey: // not growth: consumers need credentials to end the backpressure
