@@ -11,8 +11,8 @@ import (
 // Placement is where a policy is stored.
 type Placement struct {
 	Scope      arns.Scope
-	Resource   string     // the ARN of the queue or topic; empty for an identity policy
-	Account    string     // ID of the account that owns Resource
+	Resource   string     // the ARN of the queue or topic; empty for an identity or trust policy
+	Account    string     // ID of the account that owns the policy
 	Identities *iam.State // may be nil
 }
 
@@ -20,7 +20,7 @@ type Placement struct {
 // resources only in a Deny, because a shared policy has Allows for other resources, and users notice a mistyped Allow.
 func (d *Document) WarningsAt(at Placement) []string {
 	if at.Resource == "" {
-		return d.check(at.foreignResources)
+		return d.check(at.foreignResources, at.foreignProviders)
 	}
 	return d.check(at.uncoveredResource, at.misspelledPrincipals)
 }

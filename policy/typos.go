@@ -34,7 +34,7 @@ var identifierKeys = []string{
 // wrongOperators warns about CIDR blocks and wildcards used with a string operator that compares them literally.
 func (*Document) wrongOperators(s *Statement) (found []string) {
 	for _, c := range s.Conditions {
-		if c.valueType != nil || !containsFold(identifierKeys, c.Key) {
+		if c.valueType != nil || !containsFold(identifierKeys, c.Key) && !isClaimKey(c.Key) {
 			continue
 		}
 		for _, value := range c.Values {

@@ -7,7 +7,10 @@ import (
 	"holdfast.internal/internal/pure/unicode15"
 )
 
-const assumeRoleWithWebIdentity = "sts:AssumeRoleWithWebIdentity"
+const (
+	assumeRoleWithWebIdentity = "sts:AssumeRoleWithWebIdentity"
+	issuerScheme              = "https://"
+)
 
 // DecideWebIdentity decides whether a role's trust policy admits a verified token of the OIDC provider with the given
 // ARN. Only an Allow that names the provider does; a Deny also applies through a wildcard. The policy may write the
@@ -65,6 +68,10 @@ func isClaim(key, provider, claim string) bool {
 // misplacedClaims warns about PROVIDER:sub and PROVIDER:aud in a statement that cannot be about a token. Sessions lack
 // these keys, because any account can store its own keys for any issuer, and so sign any subject.
 func (*Document) misplacedClaims(s *Statement) (found []string) {
+	aboutTokens := s.coversAction(&Request{Action: assumeRoleWithWebIdentity})
+	if !aboutTokens && s.coversAction(&Request{Action: assumeRole}) && slices.ContainsFunc(s.Principals, func(p Principal) bool { return p.Kind == Federated }) {
+		return []string{"a Federated principal needs the action " + assumeRoleWithWebIdentity}
+	}
 	var keys []string
 	for _, c := range s.Conditions {
 		keys = append(keys, c.Key)
@@ -75,10 +82,29 @@ func (*Document) misplacedClaims(s *Statement) (found []string) {
 		}
 	}
 	for _, key := range keys {
-		lower := unicode15.ToLower(key)
-		if (strings.HasSuffix(lower, ":sub") || strings.HasSuffix(lower, ":aud")) && !strings.Contains(lower, "tag/") &&
-			(len(s.Resources) > 0 || !s.coversAction(&Request{Action: assumeRoleWithWebIdentity})) {
+		switch {
+		case !isClaimKey(key):
+		case len(s.Resources) > 0 || !aboutTokens:
 			found = append(found, "the condition key "+quote(key)+" exists only in a trust policy, for "+assumeRoleWithWebIdentity+"; name the role instead")
+		case strings.HasPrefix(key, issuerScheme):
+			found = append(found, "no token has the condition key "+quote(key)+"; remove "+issuerScheme)
+		}
+	}
+	return found
+}
+
+// isClaimKey reports whether a condition key has the form of a claim of any provider.
+func isClaimKey(key string) bool {
+	key = unicode15.ToLower(key)
+	return (strings.HasSuffix(key, ":sub") || strings.HasSuffix(key, ":aud")) && !strings.Contains(key, "tag/")
+}
+
+// foreignProviders warns about Federated principals outside the role's account, whose providers alone verify its tokens.
+func (at Placement) foreignProviders(_ *Document, s *Statement) (found []string) {
+	own := at.Scope.Partition.IAM(at.Account, "oidc-provider/")
+	for _, p := range s.Principals {
+		if p.Kind == Federated && !strings.HasPrefix(p.Name, own) && !strings.ContainsAny(p.Name, "*?") {
+			found = append(found, "the Federated principal "+quote(p.Name)+" must begin with "+own)
 		}
 	}
 	return found
@@ -105,6 +131,9 @@ func (d *Document) ProvidersOfAnySubject() (providers []string) {
 // listsSubjects reports whether the statement allows only certain subjects of a provider, or denies all others.
 func (s *Statement) listsSubjects(provider string) bool {
 	return slices.ContainsFunc(s.Conditions, func(c Condition) bool {
+		if strings.HasPrefix(c.Key, issuerScheme) { // no token has this key, so the condition may shut out all of them
+			return c.holdsWithoutKey(c.Values) == s.Deny
+		}
 		matchesAll := c.pattern && slices.ContainsFunc(c.Values, func(v string) bool { return v != "" && strings.Trim(v, "*?") == "" })
 		return c.test != nil && c.negated == s.Deny && !matchesAll && isClaim(c.Key, provider, "sub")
 	})

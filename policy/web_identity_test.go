@@ -59,3 +59,21 @@ func TestClaimOutsideATrustPolicyIsReported(t *testing.T) {
 		}
 	}
 }
+
+func TestTrustPolicyThatAdmitsNoTokenIsReported(t *testing.T) {
+	const trust = `{"Statement":{"Effect":"Allow","Action":"sts:AssumeRoleWithWebIdentity",` +
+		`"Principal":{"Federated":"arn:aws:iam::111111111111:oidc-provider/k8s.test"},"Condition":{"StringEquals":{"k8s.test:sub":"ns:app"}}}}`
+	for _, c := range []struct{ old, new, want string }{
+		{"", "", ""},
+		{"k8s.test:sub", "https://k8s.test:sub", "remove https://"},
+		{"WithWebIdentity", "", "a Federated principal needs the action sts:AssumeRoleWithWebIdentity"},
+		{"111111111111", "000000000000", "must begin with arn:aws:iam::111111111111:oidc-provider/"},
+		{"ns:app", "ns:*", "use StringLike"},
+	} {
+		d, err := ParseTrust(strings.Replace(trust, c.old, c.new, 1))
+		got := append(d.Warnings(), d.WarningsAt(Placement{Account: "111111111111"})...)
+		if err != nil || len(got) != min(len(c.want), 1) || !strings.Contains(strings.Join(got, ""), c.want) || d.ProvidersOfAnySubject() != nil {
+			t.Errorf("%+v: got %q, any subject of %q, %v", c, got, d.ProvidersOfAnySubject(), err)
+		}
+	}
+}
