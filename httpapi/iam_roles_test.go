@@ -129,7 +129,8 @@ func TestDeclareRoleNeedsThePermissionOfEachChange(t *testing.T) {
 		{declare("sqs", "AWSDenyAll", trustParameter), "CreateRole TagRole PutRolePolicy AttachRolePolicy"},
 		{
 			declare("sns", "AdministratorAccess", "&Description=d"+strings.Replace(trustParameter, "lambda", "events", 1)),
-			"GetRole UpdateAssumeRolePolicy UpdateRole TagRole DeleteRolePolicy PutRolePolicy DetachRolePolicy AttachRolePolicy",
+			"GetRole ListRolePolicies GetRolePolicy ListAttachedRolePolicies " +
+				"UpdateAssumeRolePolicy UpdateRole TagRole DeleteRolePolicy PutRolePolicy DetachRolePolicy AttachRolePolicy",
 		},
 	} {
 		before, actions := w.node.Identities().Role(accountA, "app"), strings.Fields(step[1])
@@ -143,4 +144,9 @@ func TestDeclareRoleNeedsThePermissionOfEachChange(t *testing.T) {
 		w.delegate(`{"Effect":"Allow","Action":["iam:` + strings.Join(actions, `","iam:`) + `"],"Resource":"*"}`)
 		w.none.iam(step[0], 200)
 	}
+}
+
+func TestMissingAWSPolicyIsExplained(t *testing.T) {
+	w := newWorld(t)
+	w.root.iam("AttachUserPolicy&UserName=none&PolicyArn=arn:aws:iam::aws:policy/AmazonDynamoDBFullAccess", 404, "only the built-in policies")
 }

@@ -57,14 +57,19 @@ func (d *declaration) createRole(want *iam.Role) error {
 	return d.authorizeCreation(want.ARNIn(d.Partition), "TagRole")
 }
 
-func (d *declaration) updateRole(want *iam.Role) error {
+func (d *declaration) updateRole(want *iam.Role) (err error) {
 	r, tagging := d.role, d.conditions
 	d.premises = append(d.premises, iam.RequireRole{Account: r.Account, Role: r.Name, ID: r.ID, Tags: r.Tags, Revision: r.Revision})
-	err := d.add("GetRole", Permission{}) // even a request that changes nothing reveals the role
-	if err == nil && r.Path != want.Path {
+	// Even a request that changes nothing confirms a guess of the role and its policies.
+	for _, action := range []string{"GetRole", "ListRolePolicies", "GetRolePolicy", "ListAttachedRolePolicies"} {
+		if err := d.add(action, Permission{}); err != nil {
+			return err
+		}
+	}
+	if r.Path != want.Path {
 		return &Error{iam.InvalidInput, "The role has the path " + r.Path + ", which cannot be changed."}
 	}
-	if err == nil && !policy.Equal(r.Trust, want.Trust) {
+	if !policy.Equal(r.Trust, want.Trust) {
 		err = d.add("UpdateAssumeRolePolicy", Permission{}, iam.UpdateRole{Account: r.Account, Role: r.Name, Trust: &want.Trust})
 	}
 	if err == nil && (r.Description != want.Description || r.MaxSessionSeconds != want.MaxSessionSeconds) {

@@ -34,6 +34,9 @@ func (c *call) policyAt(arn string) (*iam.Policy, error) {
 		if p != nil && slices.ContainsFunc(iam.BuiltInPolicies(), func(b *iam.Policy) bool { return b.ARNIn(c.Partition) == arn }) {
 			return nil, &Error{iam.NoSuchEntity, "Policy " + arn + " is hidden by the account's own policy " + p.ARNIn(c.Partition) + ". Use that policy, or delete it."}
 		}
+		if p == nil && strings.HasPrefix(arn, c.Partition.IAM(iam.BuiltInAccount, "policy/")) {
+			return nil, &Error{iam.NoSuchEntity, "Policy " + arn + " was not found. Holdfast has only the built-in policies that holdfast policy list shows; remove attachments of others."}
+		}
 		return nil, iam.Missing(iam.ReasonNoSuchPolicy, arn)
 	}
 	c.premises = append(c.premises, iam.RequirePolicy{Account: c.Account, Policy: p.Name, ARN: p.ARN(), Tags: p.Tags})
