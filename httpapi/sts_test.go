@@ -331,16 +331,16 @@ func TestIAMResourceTagAppliesToAssumeRole(t *testing.T) {
 	w.none.tryAssume().expect(t, 403, "explicit deny")
 }
 
-func TestRequestsForSessionsAreThrottledPerAccount(t *testing.T) {
+func TestRequestsForSessionsAreThrottledPerUserOrRole(t *testing.T) {
 	w := newWorld(t)
 	w.addAssumableRole()
 	frozen, began := *w, time.Now()
 	frozen.url = "http://" + serveBroker(t, nil, w.node, httpapi.Config{Now: func() time.Time { return began }}).addr
-	a, b := w.none, w.b
-	a.w, b.w = &frozen, &frozen
+	first, second, user := w.root.assume(), w.root.assume("RoleSessionName", "other"), w.none
+	first.w, second.w, user.w = &frozen, &frozen, &frozen
 	for range 500 {
-		a.tryAssume().expect(t, 403)
+		first.tryAssume().expect(t, 403)
 	}
-	a.tryAssume().expect(t, 400, "Throttling")
-	b.tryAssume().expect(t, 403)
+	second.tryAssume().expect(t, 400, "Throttling")
+	user.tryAssume().expect(t, 403)
 }

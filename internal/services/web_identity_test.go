@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -163,10 +165,10 @@ func TestBadWebIdentityTokensAreRejected(t *testing.T) {
 		"no trailing slash":  {webRole, with(nil, testissuer.Members{"iss": strings.TrimSuffix(issuer.URL, "/")}), admitted},
 		"path in other case": {webRole, with(nil, testissuer.Members{"iss": strings.ToLower(issuer.URL)}), unsigned},
 		"forged":             {webRole, forger.Token(issuer.URL, time.Now(), nil, nil), unsigned},
-		"other account":      {otherWebRole, valid, unsigned},
+		"other account":      {otherWebRole, valid, unsigned + ".*oidc list --account " + otherTenant},
 		"other subject":      {webRole, with(nil, testissuer.Members{"sub": "system:serviceaccount:shop:default"}), denied},
 		"missing role":       {webRole + "2", valid, denied},
-		"other audience":     {webRole, with(nil, testissuer.Members{"aud": []string{"vault"}}), invalid + "audience"},
+		"other audience":     {webRole, with(nil, testissuer.Members{"aud": []string{"vault"}}), invalid + "audience.*add-client-id"},
 		"alg none":           {webRole, with(testissuer.Members{"alg": "none"}, nil), invalid + "RSA or ECDSA"},
 		"HS256":              {webRole, with(testissuer.Members{"alg": "HS256"}, nil), invalid + "RSA or ECDSA"},
 		"expired":            {webRole, with(nil, testissuer.Members{"exp": time.Now().Unix() - 5}), "^400 .*ExpiredTokenException"},
@@ -218,6 +220,33 @@ func (m webMember) storeKey() string {
 	m.register(issuer)
 	m.change(iam.UpdateOIDCProvider{Account: account, Provider: "issuer.test", Keys: &keys})
 	return key.Token(issuer, time.Now(), nil, nil)
+}
+
+func TestCauseOfARejectedWebIdentityIsLoggedOnceASecond(t *testing.T) {
+	m, port := startWebMember(t, 0), listen(t)
+	token := m.storeKey()
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	testenv.Must(t, err)
+	defer log.Close()
+	var seconds atomic.Int64
+	api, err := services.All().NewAPI(m.node, httpapi.Config{
+		Logger: slog.New(slog.NewTextHandler(log, nil)), Now: func() time.Time { return time.Unix(seconds.Load(), 0) },
+	})
+	testenv.Must(t, err)
+	t.Cleanup(api.Abort)
+	go api.Serve(port)
+	m.api = "http://" + port.Addr().String()
+	m.change(iam.CreateRole{Account: account, Role: "orders2", Trust: trustingIssuer(otherTenant, "issuer.test")})
+	for _, role := range []string{webRole + "1", webRole + "2", otherWebRole} {
+		seconds.Add(1)
+		m.assume(role, token)
+		m.assume(role, token)
+	}
+	text, err := os.ReadFile(log.Name())
+	m.match("log", string(text), "^.*role does not exist.*\n.*must begin with.*\n.*no OIDC provider.*\n$")
+	if err != nil || strings.Contains(string(text), "eyJ") {
+		t.Errorf("got %s, %v; want no token", text, err)
+	}
 }
 
 func TestValidTokensAreThrottled(t *testing.T) {

@@ -74,7 +74,8 @@ type Server struct {
 
 	rates         rates // rate limits of signed requests, by account
 	unsignedRates rates // rate limits of unsigned requests, by the resource's account
-	sessionRates  rates // rate limits of requests for sessions, by account
+	sessionRates  rates // rate limits of requests for sessions, by caller
+	warnings      rates // see Request.MayWarn
 	verifications rates // rate limits of Action.OwnCredential, by client address, once its denials are used up
 	denials       rates // rate limits of denied requests, by client address
 	warnedOfPages atomic.Pointer[time.Time]

@@ -2,12 +2,13 @@ package awsapi
 
 import (
 	"errors"
+	"strings"
 	"time"
 
 	"holdfast.internal/internal/httpapi/rolesession"
 )
 
-// An account may request sessionRate sessions per second from a node, and accumulate sessionBurst's worth more.
+// A caller may request sessionRate sessions per second from a node, and accumulate sessionBurst's worth more.
 const (
 	sessionRate  = 100
 	sessionBurst = 4 * time.Second
@@ -17,22 +18,26 @@ var (
 	headerSessionToken = []byte(rolesession.Header)
 
 	errExpiredToken = ExpiredToken.With("")
-	errSessionRate  = Throttled.With("The account requests too many sessions. Try again, and reuse credentials until they expire.")
+	errSessionRate  = Throttled.With("The caller requests too many sessions. Try again, and reuse credentials until they expire.")
 )
 
-// CountSession throttles the requests for sessions of an account. Signed requests and web identities have separate
-// buckets, so that neither can lock out the other. Call it only for a request whose credential has been verified.
+// CountSession throttles the requests for sessions. Each user and role has its own bucket, because denied requests count
+// too. The web identities of an account share one. Call it only for a request whose credential has been verified.
 func (r *Request) CountSession(account string) error {
 	if s := r.server; r.Enforced() && !r.counted {
+		caller, _, _ := strings.Cut(r.Caller.ID(), ":") // without a session's name, which its caller chooses
 		if r.Action.OwnCredential {
-			account += "/web"
+			caller = account + "/web"
 		}
-		if r.counted = s.sessionRates.take(account, sessionRate, s.config.Now()); !r.counted {
+		if r.counted = s.sessionRates.take(caller, sessionRate, s.config.Now()); !r.counted {
 			return errSessionRate
 		}
 	}
 	return nil
 }
+
+// MayWarn limits the log lines that clients can cause to one a second for each key. Clients must not choose the key.
+func (r *Request) MayWarn(key string) bool { return r.server.warnings.take(key, 1, r.Config.Now()) }
 
 // sessionToken returns the token in the request's header or presigned URL, or nil if there is none.
 func (r *Request) sessionToken() []byte {

@@ -10,6 +10,8 @@ import (
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/cluster/oidc"
 	"holdfast.internal/internal/httpapi/awsapi"
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/policy"
 )
 
 const minWebToken = 4 // STS API reference, WebIdentityToken
@@ -85,14 +87,39 @@ func readWebToken(r *request) (string, error) {
 // admit verifies a token with a provider of the role's account, and evaluates the role's trust policy.
 func admit(r *request, s *sessionRequest, text string) (who webIdentity, err error) {
 	if who, err = verifyWebToken(r, s, text); err != nil {
-		return who, webTokenError(err)
+		if r.MayWarn("unverified web identity") { // forgeries must not crowd out the lines about verified tokens
+			cause := err.Error()
+			if who.provider == nil && errors.Is(err, oidc.ErrSignature) {
+				cause = "the role's account has no OIDC provider for the token's issuer"
+			}
+			r.Config.Logger.Warn("rejected a web identity", "account", s.account, "cause", cause)
+		}
+		return who, webTokenError(err, s.account)
 	}
 	provider := who.provider.ARNIn(r.Settings.Partition)
-	if !s.resource(r.Settings.Partition).DecideWebIdentity(provider, who.Subject, who.Audiences, r.Facts()).Allowed() {
+	role := s.resource(r.Settings.Partition)
+	if verdict := role.DecideWebIdentity(provider, who.Subject, who.Audiences, r.Facts()); !verdict.Allowed() {
+		if r.MayWarn("web identity of " + s.account) {
+			r.Config.Logger.Warn("rejected a web identity", "role", s.arn, "provider", provider, "subject", who.Subject, "cause", denialCause(r, role, verdict))
+		}
 		return who, awsapi.AccessDenied.With(fmt.Sprintf("Not authorized to perform sts:AssumeRoleWithWebIdentity. "+
 			"The role must exist, and its trust policy must allow the Federated principal %s with the subject %q.", provider, who.Subject))
 	}
 	return who, nil
+}
+
+// denialCause is only for the operator, because it reveals whether the role exists, and parts of its trust policy.
+func denialCause(r *request, role *policy.Resource, verdict policy.Verdict) string {
+	at := policy.Placement{Scope: arns.Scope{Partition: r.Settings.Partition, Region: r.Settings.Region}, Account: role.Account}
+	switch mistakes := append(role.Policy.Warnings(), role.Policy.WarningsAt(at)...); {
+	case role.Policy == nil:
+		return "the role does not exist"
+	case verdict.Reason == policy.ResourceDeny:
+		return fmt.Sprintf("statement %d of the trust policy denies the token", verdict.Statement)
+	case len(mistakes) > 0:
+		return "the trust policy does not allow the token; " + mistakes[0]
+	}
+	return "no statement of the trust policy allows this provider with conditions that the token meets"
 }
 
 func verifyWebToken(r *request, s *sessionRequest, text string) (who webIdentity, err error) {
@@ -114,7 +141,7 @@ func verifyWebToken(r *request, s *sessionRequest, text string) (who webIdentity
 }
 
 // webTokenError converts an error of package oidc.
-func webTokenError(err error) error {
+func webTokenError(err error, account string) error {
 	if e, ok := errors.AsType[*oidc.DiscoveryError](err); ok {
 		return errNoIssuerKeys.With(e.Error())
 	}
@@ -123,7 +150,9 @@ func webTokenError(err error) error {
 	case errors.Is(err, oidc.ErrExpired):
 		return errExpiredToken.With(message)
 	case errors.Is(err, oidc.ErrSignature):
-		message += " Compare its iss and kid with the output of holdfast oidc list."
+		message += " Check the account in RoleArn, and compare the token's iss and kid with the output of holdfast oidc list --account " + account + "."
+	case errors.Is(err, oidc.ErrAudience):
+		message += " Request a token for a client ID that holdfast oidc list shows, or add its aud with aws iam add-client-id-to-open-id-connect-provider."
 	}
 	return errInvalidToken.With(message)
 }
