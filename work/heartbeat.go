@@ -90,7 +90,7 @@ func (d *delivery) retry(ctx context.Context, request func(context.Context) erro
 		requestCtx, cancel := context.WithTimeout(d.requests, min(requestTimeout, time.Until(d.deadline)))
 		err = request(requestCtx)
 		cancel()
-		if err == nil || isRejection(err) && (!isExpiredToken(err) || attempt >= maxExpiredAttempts) {
+		if err == nil || isRejection(err) && (!isEndedSession(err) || attempt >= maxExpiredAttempts) {
 			return err
 		}
 		if !ctxtime.Sleep(ctx, min(fullJitter(200*time.Millisecond, 2*time.Second, attempt), time.Until(d.deadline))) {

@@ -37,12 +37,12 @@ func isRejection(err error) bool {
 	return ok && api.ErrorFault() == smithy.FaultClient
 }
 
-// maxExpiredAttempts limits the attempts of a request that fails because its session has expired. A client that renews
-// its credentials may do so a moment after the broker's clock has ended them. Other clients never recover.
+// maxExpiredAttempts limits the attempts of a request that fails because its session has expired or was revoked. A client
+// that renews its credentials may do so a moment after the broker has ended them. Other clients never recover.
 const maxExpiredAttempts = 6
 
-func isExpiredToken(err error) bool {
-	return hasCode(err, "ExpiredToken") || hasCode(err, "ExpiredTokenException")
+func isEndedSession(err error) bool {
+	return hasCode(err, "ExpiredToken") || hasCode(err, "ExpiredTokenException") || hasCode(err, "InvalidClientTokenId")
 }
 
 // isPlainNotFound reports whether the response was a 404 without an SQS error code.

@@ -15,19 +15,21 @@ import (
 var errExpiredToken = &smithy.GenericAPIError{Code: "ExpiredToken", Fault: smithy.FaultClient}
 
 func TestDeleteIsRetriedWhileTheSessionIsRenewed(t *testing.T) {
-	inBubble(t, "q", 0, func(f *fixture) {
-		f.send("m")
-		rejections := 2
-		f.intercept = func(_ context.Context, input any, send func() error) error {
-			if _, ok := input.(*sqs.DeleteMessageBatchInput); ok && rejections > 0 {
-				rejections--
-				return errExpiredToken
+	for _, code := range []string{"ExpiredToken", "InvalidClientTokenId"} {
+		inBubble(t, "q", 0, func(f *fixture) {
+			f.send("m")
+			rejections := 2
+			f.intercept = func(_ context.Context, input any, send func() error) error {
+				if _, ok := input.(*sqs.DeleteMessageBatchInput); ok && rejections > 0 {
+					rejections--
+					return &smithy.GenericAPIError{Code: code, Fault: smithy.FaultClient}
+				}
+				return send()
 			}
-			return send()
-		}
-		expect(f, "stats", f.runFor(5*time.Second, work.Options{}, returns(nil)), work.Stats{Received: 1, Succeeded: 1})
-		expect(f, "counts", f.counts(), counts{})
-	})
+			expect(f, code, f.runFor(5*time.Second, work.Options{}, returns(nil)), work.Stats{Received: 1, Succeeded: 1})
+			expect(f, "counts", f.counts(), counts{})
+		})
+	}
 }
 
 func TestWorkerExitsIfItsSessionIsNotRenewed(t *testing.T) {

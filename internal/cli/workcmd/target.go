@@ -2,17 +2,20 @@ package workcmd
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"net/url"
 	"os"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/aws/arn"
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
+	"github.com/aws/smithy-go"
 
 	"holdfast.internal/export/importer"
 	"holdfast.internal/internal/cli/adminclient"
@@ -88,4 +91,12 @@ func (t target) client() (*sqs.Client, error) {
 		options.Credentials, options.HTTPClient = identity, identity
 	}
 	return sqs.New(options), nil
+}
+
+// isWrongIdentity reports whether a web identity's token is unreadable or was rejected, as opposed to an outage.
+func isWrongIdentity(err error) bool {
+	if api, ok := errors.AsType[smithy.APIError](err); ok {
+		return slices.Contains([]string{"AccessDenied", "InvalidIdentityToken", "ExpiredTokenException", "ValidationError"}, api.ErrorCode())
+	}
+	return errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission)
 }

@@ -68,6 +68,11 @@ func (c *WorkCommand) Run(out *cmdutil.Console) error {
 		return err
 	}
 	adminclient.WarnOfIgnoredAWSConfig(out, "work", target.endpoint)
+	if c.UntilEmpty || c.Once { // a job should fail at once, whereas a service can wait for its role
+		if _, err := client.Options().Credentials.Retrieve(out.Ctx); isWrongIdentity(err) {
+			return err
+		}
+	}
 	log := slog.New(slog.NewTextHandler(out.Stderr, nil))
 	if c.JSON {
 		log = slog.New(slog.NewJSONHandler(out.Stderr, nil))

@@ -39,6 +39,7 @@ type WebIdentity struct {
 
 	mu       sync.Mutex
 	enforced bool // the port has rejected Fallback
+	renewed  bool // the last attempt to get credentials succeeded
 	current  aws.Credentials
 	// The times are by the local clock, which may differ from the cluster's.
 	triedAt, renewAt, expireAt time.Time
@@ -53,7 +54,7 @@ func (w *WebIdentity) Retrieve(ctx context.Context) (aws.Credentials, error) {
 		return w.current, nil
 	}
 	next, err := w.obtain(ctx)
-	if w.triedAt = time.Now(); err == nil {
+	if w.triedAt, w.renewed = time.Now(), err == nil; w.renewed {
 		w.current, w.renewAt, w.expireAt = next, now.Add(sessionLife/2), now.Add(sessionLife)
 	} else if !now.Before(w.expireAt) {
 		return next, fmt.Errorf("assume the role in AWS_ROLE_ARN: %w", err)
@@ -68,6 +69,9 @@ func (w *WebIdentity) Do(request *http.Request) (*http.Response, error) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.renewAt = time.Time{}
+		if w.renewed && strings.HasPrefix(response.Header.Get("X-Amzn-Query-Error"), "InvalidClientTokenId") {
+			w.triedAt = time.Time{} // the credentials no longer work, and a worker's retries would not outlast the pause
+		}
 	}
 	return response, err
 }

@@ -15,10 +15,14 @@ import (
 )
 
 // stsPort issues sessions whose key ID is the token, and responds to other requests with a fixed status.
-type stsPort struct{ assumeStatus, otherStatus int }
+type stsPort struct {
+	assumeStatus, otherStatus int
+	code                      string
+}
 
 func (p *stsPort) Do(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
+	w.Header().Set("X-Amzn-Query-Error", p.code+";Sender")
 	if r.FormValue("Action") == "AssumeRoleWithWebIdentity" {
 		w.WriteHeader(p.assumeStatus)
 	} else {
@@ -42,15 +46,19 @@ func TestWebIdentityIsRenewedWithTheCurrentToken(t *testing.T) {
 			rejected bool // a request with the credentials
 			want     string
 		}{
-			{"no leader", 0, stsPort{503, 503}, false, "503"},
-			{"access is open", 0, stsPort{200, 200}, false, "fallback"},
-			{"access is enforced", time.Minute, stsPort{200, 403}, true, "token2"},
-			{"early in the session", 29 * time.Minute, stsPort{200, 403}, false, "token2"},
-			{"halfway", time.Minute, stsPort{200, 403}, false, "token4"},
-			{"rejected at once", time.Second, stsPort{200, 403}, true, "token4"},
-			{"after the pause", renewalPause, stsPort{200, 403}, false, "token6"},
-			{"renewal fails", 59 * time.Minute, stsPort{400, 403}, false, "token6"},
-			{"expired", time.Minute, stsPort{400, 403}, false, "400"},
+			{"no leader", 0, stsPort{503, 503, ""}, false, "503"},
+			{"access is open", 0, stsPort{200, 200, ""}, false, "fallback"},
+			{"access is enforced", time.Minute, stsPort{200, 403, ""}, true, "token2"},
+			{"early in the session", 29 * time.Minute, stsPort{200, 403, ""}, false, "token2"},
+			{"halfway", time.Minute, stsPort{200, 403, ""}, false, "token4"},
+			{"denied at once", time.Second, stsPort{200, 403, "AccessDenied"}, true, "token4"},
+			{"after the pause", renewalPause, stsPort{200, 403, ""}, false, "token6"},
+			{"renewal fails", 59 * time.Minute, stsPort{400, 403, ""}, false, "token6"},
+			{"expired", time.Minute, stsPort{400, 403, ""}, false, "400"},
+			{"recovered", 0, stsPort{200, 403, ""}, false, "token9"},
+			{"revoked at once", 0, stsPort{200, 403, "InvalidClientTokenId"}, true, "token10"},
+			{"revoked for good", 0, stsPort{403, 403, "InvalidClientTokenId"}, true, "token10"},
+			{"pause after a failure", 0, stsPort{200, 403, "InvalidClientTokenId"}, true, "token10"},
 		} {
 			time.Sleep(step.after)
 			if err := os.WriteFile(w.TokenFile, fmt.Appendln(nil, fmt.Sprint("token", i)), 0o600); err != nil {
