@@ -7,7 +7,9 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
+	"holdfast.internal/httpapi/words"
 	"holdfast.internal/policy"
 )
 
@@ -18,8 +20,13 @@ type existingRole struct {
 }
 
 // applyRole replaces a role's settings and policies in one atomic request, so that the role is never a mixture of its
-// old and new declarations. Like other resources, it keeps tags that the file omits.
+// old and new declarations. Only old grants go later; see removeOldGrants. Like other resources, it keeps tags that the
+// file omits.
 func (a *applier) applyRole(ctx context.Context, r *role, o *outcome) error {
+	if err := r.validate(a.inlinePolicies(r)); err != nil { // the file was checked without the grants
+		return rejectionError("the role cannot hold a policy for each mapping and failure destination of its functions; " +
+			"give them a declared role whose own policy covers the queues with a wildcard. " + words.IAM(err))
+	}
 	attach, err := a.policiesToAttach(r)
 	if err != nil {
 		return err
@@ -45,14 +52,21 @@ func (a *applier) applyRole(ctx context.Context, r *role, o *outcome) error {
 		if err != nil {
 			return err
 		}
-		kept := a.inlinePolicies(r)
-		inline, o.oldGrants = keepOldGrants(inline, kept)
-		return a.write(o, slices.Concat(r.settingDifferences(have), inline, attached), func() error {
-			if err := declare(kept); errorCode(err) != "LimitExceeded" {
-				return err
+		update := func(keeps func(grant string) bool) error {
+			policies := a.inlinePolicies(r)
+			others, old := keepOldGrants(inline, policies, keeps)
+			err := a.write(o, slices.Concat(r.settingDifferences(have), others, attached), func() error { return declare(policies) })
+			if err == nil {
+				o.oldGrants = old
 			}
-			return create() // the role cannot hold the old grants too
-		})
+			return err
+		}
+		inUse := r.mayServeFunctions(have)
+		if err := update(func(string) bool { return inUse }); errorCode(err) != "LimitExceeded" {
+			return err
+		}
+		// Without a grant, messages wait in their queue, but failed events are lost.
+		return update(func(grant string) bool { return inUse && !strings.HasPrefix(grant, grantPrefix+consumeVerb) })
 	})
 	o.done = err == nil && len(o.oldGrants) == 0
 	return err

@@ -9,13 +9,16 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"holdfast.internal/internal/services/lambda"
+	"holdfast.internal/policy"
 )
 
 const (
 	grantPrefix   = "holdfast-grant-"
+	consumeVerb   = "consume"
 	ownRolePrefix = "holdfast-function-"
 	maxRoleName   = 64
 )
@@ -53,7 +56,7 @@ func (a *applier) inlinePolicies(r *role) map[string]string {
 		verb, actions := "send", []string{"sqs:SendMessage"}
 		switch {
 		case g.consumes:
-			verb, actions = "consume", lambda.QueueActions
+			verb, actions = consumeVerb, lambda.QueueActions
 		case g.on.kind == "topic":
 			verb, actions = "publish", []string{"sns:Publish"}
 		}
@@ -65,11 +68,18 @@ func (a *applier) inlinePolicies(r *role) map[string]string {
 	return policies
 }
 
-// keepOldGrants splits the removals of grants from the other differences of inline policies, and adds those grants to
-// policies.
-func keepOldGrants(found []Difference, policies map[string]string) (others, removals []Difference) {
+// mayServeFunctions reports whether a function may still act as the role once it has its declared trust policy. If not,
+// old grants would only benefit the newly trusted principals.
+func (r *role) mayServeFunctions(have *existingRole) bool {
+	trust := string(r.settings.AssumeRolePolicyDocument)
+	return slices.Contains(policy.Trusted(trust), "lambda"+serviceSuffix) || policy.Equal(trust, unescapeDocument(string(have.AssumeRolePolicyDocument)))
+}
+
+// keepOldGrants splits the removals of the grants that keeps selects from the other differences of inline policies, and
+// adds those grants to policies.
+func keepOldGrants(found []Difference, policies map[string]string, keeps func(grant string) bool) (others, removals []Difference) {
 	for _, d := range found {
-		if name := strings.TrimPrefix(d.Name, inlinePrefix); d.To == "" && strings.HasPrefix(name, grantPrefix) {
+		if name := strings.TrimPrefix(d.Name, inlinePrefix); d.To == "" && strings.HasPrefix(name, grantPrefix) && keeps(name) {
 			policies[name], removals = d.From, append(removals, d)
 		} else {
 			others = append(others, d)

@@ -3,12 +3,14 @@ package resources
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 
 	"holdfast.internal/cluster"
+	"holdfast.internal/iam"
 	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/httpapi/awsclient"
 	"holdfast.internal/internal/pure/target"
@@ -26,7 +28,9 @@ func TestMistakesInFunctionsNameTheirLine(t *testing.T) {
 		{"Timeout: 901", "line 5: function f: Value '901' at 'timeout'"},
 		{"MaximumRetryAttempts: 3", "line 5: function f: Value '3' at 'maximumRetryAttempts'"},
 		{"ReservedConcurrentExecutions: -2", "line 5: function f: Value '-2'"},
-		{"role: typo", `line 5: function f: role "typo" is not declared`},
+		{"role: typo", `line 5: function f: role "typo" is not declared; check the name, add it under roles, or set Role to`},
+		{"Runtime: go", "line 5: function f: Runtime cannot be declared, because Holdfast runs no code; remove it"},
+		{"\ntopics: {t: {subscriptions: [{function: 'arn:aws:lambda:us-east-1:000000000000:function:f'}]}}", "line 6: subscription of t: function takes a name"},
 		{"{role: r, Role: x}", "line 5: function f: role and Role set the same member"},
 		{"onFailure: {queue: typo}", `line 5: function f: onFailure: queue "typo" is not declared`},
 		{"onFailure: {bus: default}", "line 5: function f: onFailure: set exactly one of queue and topic"},
@@ -163,5 +167,69 @@ func TestFunctionWithoutURLIsRejectedUntilItIsBound(t *testing.T) {
 		if report, err := Apply(t.Context(), b.Clients, file, Options{}); err != nil || len(report.Changes) > 0 {
 			t.Errorf("got %v, %v; want no changes", report.Changes, err)
 		}
+	})
+}
+
+// withMappings returns a file in which the function f consumes n queues, and has the given settings.
+func withMappings(prefix string, n int, settings string) string {
+	text := "functions: {f: {" + settings + "}}\nqueues:\n  a: {}\n  b: {}\n"
+	for i := range n {
+		text += fmt.Sprintf("  %s%d: {eventSourceMappings: [{function: f}]}\n", prefix, i)
+	}
+	return text
+}
+
+const missingDeadLetter = "DeadLetterConfig: {TargetArn: 'arn:aws:sqs:us-east-1:000000000000:typo'}"
+
+// expectRejection applies a file, and returns the report, one of whose rejections must contain want.
+func expectRejection(t *testing.T, b *testbroker.Broker, text string, options Options, want string) Report {
+	t.Helper()
+	file, problems := parseText(t, text)
+	if problems != nil {
+		t.Fatal(problems)
+	}
+	report, err := Apply(t.Context(), b.Clients, file, options)
+	if got := fmt.Sprint(report.Rejected); err != nil || !strings.Contains(got, want) {
+		t.Errorf("got %.300s, %v; want %s", got, err, want)
+	}
+	return report
+}
+
+func TestFullRoleKeepsTheGrantForFailedEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := startWithFunctions(t, "f=http://127.0.0.1:1/")
+		applyThrice(t, b.Clients, withMappings("old", 35, "onFailure: {queue: a}"), "create function f")
+		report := expectRejection(t, b, withMappings("new", 35, "onFailure: {queue: b}, "+missingDeadLetter), Options{}, "function f")
+		if !strings.Contains(fmt.Sprint(report.Changes), "consume-old0-") {
+			t.Error("the report omits the removed grants")
+		}
+		if !slices.ContainsFunc(b.Node.Identities().Role(b.Account, ownRolePrefix+"f").Inline, func(p *iam.Policy) bool { return strings.Contains(p.Name, "send-a-") }) {
+			t.Error("the role may not send to the function's destination")
+		}
+	})
+}
+
+func TestGrantsAreRemovedTogetherWithTheTrustInLambda(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := startWithFunctions(t, "*=http://127.0.0.1:1/{name}")
+		applyThrice(t, b.Clients, functionFile+"{role: r, onFailure: {queue: a}}", "create function f")
+		for _, step := range []struct {
+			trusted string
+			grants  int
+		}{{"lambda, events", 1}, {"111111111111", 0}} {
+			expectRejection(t, b, "roles: {r: {trust: ["+step.trusted+"]}}\nfunctions: {g: {"+missingDeadLetter+"}}", Options{}, "function g")
+			if got := len(b.Node.Identities().Role(b.Account, "r").Inline); got != step.grants {
+				t.Errorf("%+v: got %d grants", step, got)
+			}
+		}
+	})
+}
+
+func TestRejectionsOfFunctionsNameTheCause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := startWithFunctions(t, "*=http://127.0.0.1:1/{name}")
+		expectRejection(t, b, withMappings("q", 70, ""), Options{DryRun: true}, "with a wildcard")
+		applyThrice(t, b.Clients, "functions: {ship: {}}", "create function ship")
+		expectRejection(t, b, "functions: {Ship: {}}", Options{}, "case")
 	})
 }

@@ -40,7 +40,7 @@ func (p *parser) parseFunction(declaration entry) {
 		p.parsePermissions(e, f)
 	}
 	if e, ok := own["role"]; ok {
-		f.role = p.declaredRole(e, f.label)
+		f.role = p.declaredRole(e, f.label, longForms[e.key])
 	} else if f.settings.Role == "" && len(p.problems) == before {
 		f.role = p.addOwnRole(f)
 	}
@@ -51,11 +51,15 @@ func (p *parser) parseFunction(declaration entry) {
 
 // isHosting reports whether a key is about where the code is, and records a problem if so.
 func (p *parser) isHosting(e entry, f *function) bool {
-	if !hasFold([]string{"url", "code", "runtime", "handler"}, e.key) {
+	switch strings.ToLower(e.key) {
+	case "url":
+		p.failf(e.line, "%s: %s cannot be declared, because Holdfast runs no code and only an operator chooses URLs; run holdfast function bind %s URL",
+			f.label, e.key, f.name)
+	case "code", "runtime", "handler":
+		p.failf(e.line, "%s: %s cannot be declared, because Holdfast runs no code; remove it", f.label, e.key)
+	default:
 		return false
 	}
-	p.failf(e.line, "%s: %s cannot be declared, because Holdfast runs no code and only an operator chooses URLs; run holdfast function bind %s URL",
-		f.label, e.key, f.name)
 	return true
 }
 

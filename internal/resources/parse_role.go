@@ -55,7 +55,8 @@ func (p *parser) parseTrusted(e entry, r *role) {
 		return !isAWSPrincipal(name) && !slices.Contains(trustable, strings.TrimSuffix(name, serviceSuffix))
 	}
 	if len(p.problems) == before && (len(trusted) == 0 || slices.ContainsFunc(trusted, isUnknown)) {
-		p.failf(e.line, "%s: trust must list %s, account IDs, or ARNs of users or roles", r.label, strings.Join(trustable, ", "))
+		p.failf(e.line, "%s: trust must list %s, account IDs, or ARNs of users or roles; for an OIDC provider, write AssumeRolePolicyDocument",
+			r.label, strings.Join(trustable, ", "))
 	}
 	r.settings.AssumeRolePolicyDocument = trustPolicy(trusted)
 }
@@ -81,33 +82,43 @@ func (p *parser) parseInlinePolicies(list entry, r *role) {
 	}
 }
 
-// checkRole runs the API's validation, and creates the role in an empty IAM state to check its names and sizes.
+// checkRole runs the API's validation.
 func (p *parser) checkRole(r *role) {
-	s := r.settings
-	trust := string(s.AssumeRolePolicyDocument)
-	if _, err := policy.ParseTrust(trust); err != nil {
+	trust := string(r.settings.AssumeRolePolicyDocument)
+	parsed, err := policy.ParseTrust(trust)
+	if err != nil {
 		p.failf(r.line, "%s: invalid trust policy: %s", r.label, explainValue(trust, err))
-		return
+	} else if err := r.validate(r.inline); err != nil {
+		p.failf(r.line, "%s: %s", r.label, words.IAM(err))
 	}
-	create := iam.CreateRole{Account: anyAccount, Role: r.name, Path: s.Path, Description: s.Description, Trust: trust}
+	for _, warning := range parsed.Warnings() {
+		p.file.warnings = append(p.file.warnings, Problem{Line: r.line, Message: maskPasswords(r.label + ": trust policy: " + warning)})
+	}
+}
+
+// validate creates the role in an empty IAM state, to check its names and sizes.
+func (r *role) validate(inline map[string]string) *iam.Error {
+	s := r.settings
+	create := iam.CreateRole{Account: anyAccount, Role: r.name, Path: s.Path, Description: s.Description, Trust: string(s.AssumeRolePolicyDocument)}
 	for _, t := range tagList(r.tags) {
 		create.Tags = append(create.Tags, iam.Tag(t))
 	}
 	changes := []iam.Change{create, iam.UpdateRole{Account: anyAccount, Role: r.name, MaxSessionSeconds: &s.MaxSessionDuration}}
-	for _, name := range slices.Sorted(maps.Keys(r.inline)) {
-		changes = append(changes, iam.PutRolePolicy{Account: anyAccount, Role: r.name, Policy: name, Document: r.inline[name]})
+	for _, name := range slices.Sorted(maps.Keys(inline)) {
+		changes = append(changes, iam.PutRolePolicy{Account: anyAccount, Role: r.name, Policy: name, Document: inline[name]})
 	}
-	if _, _, err := iam.New().Apply(iam.Moment{DefaultAccount: anyAccount}, iam.Update{Changes: changes}); err != nil {
-		p.failf(r.line, "%s: %s", r.label, words.IAM(err))
-	}
+	_, _, err := iam.New().Apply(iam.Moment{DefaultAccount: anyAccount}, iam.Update{Changes: changes})
+	return err
 }
 
 // declaredRole returns the declared role that a "role" key names. If there is none, it records a problem and returns nil.
-func (p *parser) declaredRole(e entry, what string) *role {
+// longForm is the member that takes an ARN instead.
+func (p *parser) declaredRole(e entry, what, longForm string) *role {
 	name, ok := p.text(e, what)
 	r := p.roles[strings.ToLower(name)]
 	if ok && r == nil {
-		p.failf(e.line, "%s: role %s is not declared; check the name, or add it under roles", what, quote(name))
+		p.failf(e.line, "%s: role %s is not declared; check the name, add it under roles, or set %s to the ARN of a role that is managed elsewhere",
+			what, quote(name), longForm)
 	}
 	return r
 }

@@ -2,6 +2,7 @@ package resources
 
 import (
 	"slices"
+	"strings"
 
 	"holdfast.internal/internal/services/eventbridge/events"
 )
@@ -24,7 +25,7 @@ func (p *parser) parseTargetMembers(target entry, what string, settings any) (d 
 				p.requireDeclared(d.kind, d.name, e.line, what)
 			}
 		case e.key == "role":
-			d.role = p.declaredRole(e, what)
+			d.role = p.declaredRole(e, what, "RoleArn")
 			if slices.ContainsFunc(members, func(e entry) bool { return e.key == "RoleArn" }) {
 				p.failf(e.line, "%s: role and RoleArn set the same member; remove one of them", what)
 			}
@@ -49,6 +50,8 @@ func (p *parser) requireDeclared(kind, name string, line int, what string) {
 	switch {
 	case kind == "queue":
 		p.declared(name, line, what)
+	case kind == "function" && strings.HasPrefix(name, "arn:") && strings.Contains(name, ":function:"):
+		p.failf(line, "%s: function takes a name; remove the ARN's part up to function:", what)
 	case kind == "topic" && !p.topics[name]:
 		p.failf(line, "%s: topic %s is not declared; check the name, or add it under topics", what, quote(name))
 	case kind == "bus" && !p.buses[name] && name != events.DefaultBus:

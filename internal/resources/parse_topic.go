@@ -128,7 +128,9 @@ func (p *parser) parseSubscription(item *yaml.Node, t *topic) *subscription {
 	for _, e := range p.entries(yamlfile.Resolve(item), s.label, "{queue: orders}") {
 		switch e.key {
 		case "queue", "function", "protocol", "endpoint":
-			target[e.key], _ = p.text(e, s.label)
+			if target[e.key], _ = p.text(e, s.label); e.key == "function" {
+				p.requireDeclared(e.key, target[e.key], e.line, s.label)
+			}
 		case "deadLetter":
 			s.deadLetter = p.parseDeadLetter(e, s.label, "{queue: events-dlq}", "queue")
 		case string(sns.ReplayPolicy):

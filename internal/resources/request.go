@@ -68,7 +68,7 @@ func reconcile[T any](a *applier, o *outcome, read func() (*T, error), create fu
 			o.created, o.done = createErr == nil, createErr == nil
 			return createErr
 		}
-		if have, err = read(); have == nil && err == nil {
+		if have, err = read(); have == nil && err == nil || isNotFound(err) {
 			return createErr
 		}
 	}

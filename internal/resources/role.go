@@ -3,6 +3,7 @@ package resources
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"holdfast.internal/internal/pure/arns"
@@ -39,7 +40,9 @@ var trustable = []string{"events", "lambda", "scheduler"}
 const serviceSuffix = ".amazonaws.com"
 
 func isAWSPrincipal(name string) bool {
-	return arns.IsAccountID(name) || strings.HasPrefix(name, "arn:")
+	a, isARN := arns.Parse(name)
+	kind, _, _ := strings.Cut(a.Resource, "/")
+	return arns.IsAccountID(name) || isARN && slices.Contains([]string{"root", "user", "role", "assumed-role"}, kind)
 }
 
 // trustPolicy returns a trust policy that allows services, accounts, users and roles to assume a role.

@@ -23,6 +23,7 @@ func TestMistakesInRolesNameTheirLine(t *testing.T) {
 		{"attach: [p]", "line 3: role r: set exactly one of trust and AssumeRolePolicyDocument"},
 		{trustsBus + "AssumeRolePolicyDocument: '{}'", "line 3: role r: set exactly one"},
 		{"trust: [schedular]", "line 4: role r: trust must list events, lambda, scheduler, account IDs"},
+		{"trust: ['arn:aws:iam::111111111111:oidc-provider/k8s.test']", "for an OIDC provider, write AssumeRolePolicyDocument"},
 		{"trust: events", "line 4: role r: trust: expected a list"},
 		{"AssumeRolePolicyDocument: " + sendPolicy, "line 3: role r: invalid trust policy"},
 		{trustsBus + "inline: {p: {Statement: {Effect: Allow, Action: 'sqs:*'}}}", "line 5: role r: inline policy p: statement 1"},
@@ -30,7 +31,7 @@ func TestMistakesInRolesNameTheirLine(t *testing.T) {
 		{trustsBus + "MaxSessionDuration: 60", "line 3: role r: The specified value '60' for maxSessionDuration"},
 		{trustsBus + "Path: team", "line 3: role r: The specified value for path"},
 		{trustsBus + "\n  R: {trust: [events]}", "line 6: role R: role r is already declared"},
-		{trustsBus + fmt.Sprintf(rule, "role: s"), `role "s" is not declared`},
+		{trustsBus + fmt.Sprintf(rule, "role: s"), `role "s" is not declared; check the name, add it under roles, or set RoleArn to`},
 		{trustsBus + fmt.Sprintf(rule, "role: r, RoleArn: ''"), "role and RoleArn set the same member"},
 	} {
 		if file, problems := parseText(t, roleFile+tt[0]); file != nil || len(problems) != 1 || !strings.Contains(problems[0].String(), tt[1]) {
@@ -139,4 +140,11 @@ func TestRejectedDeclarationLeavesTheRoleUnchanged(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestTrustPolicyThatCannotMatchGetsAWarning(t *testing.T) {
+	file, problems := parseText(t, roleFile+"AssumeRolePolicyDocument: {Statement: {Effect: Allow, Action: 'sts:AssumeRole', Principal: {Federated: p}}}")
+	if problems != nil || !strings.Contains(fmt.Sprint(file.warnings), "role r: trust policy: statement 1: a Federated principal needs") {
+		t.Errorf("got %v, %v", file, problems)
+	}
 }
