@@ -12,8 +12,8 @@ func TestFunctionsAreBoundOneAtATime(t *testing.T) {
 		return command(t, status, append(append([]string{"function"}, args...), "--admin", s.Admin)...)
 	}
 	function(0, "bind", "ship", s.API+"/old")
-	function(0, "bind", "ship", s.API+"/new")
-	function(0, "bind", "111111111111/ship", s.API+"/tenant")
+	function(0, "bind", "arn:aws:lambda:us-east-1:000000000000:function:ship", s.API+"/new")
+	function(0, "bind", "arn:aws:lambda:us-east-1:111111111111:function:ship", s.API+"/tenant")
 	function(0, "bind", "*", s.API+"/{account}/{name}")
 	checkSaid(t, function(0, "list"), s.API+"/new", "111111111111/ship", s.API+"/{account}/{name}")
 	checkSaid(t, function(0, "show", "111111111111/ship"), s.API+"/tenant", "URL only")

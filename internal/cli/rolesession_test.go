@@ -84,6 +84,8 @@ func TestWorkerAssumesARoleWithItsWebIdentity(t *testing.T) {
 	clitest.WriteFile(t, token, key.Token(issuer, time.Now(), nil, nil))
 	setVariables(t, "AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY="+testRootSecret+" "+cmdutil.AdminVariable+"="+s.Admin)
 	command(t, 0, "oidc", "set-keys", issuer, keys)
+	command(t, 0, "role", "revoke", "arn:aws:iam::"+account+":role/app")
+	checkSaid(t, command(t, 1, "role", "revoke", "arn:aws:iam::111111111111:role/app"), "111111111111")
 	command(t, 0, "queue", "create", "q")
 	command(t, 0, "queue", "send", "q", "hello")
 
@@ -92,6 +94,14 @@ func TestWorkerAssumesARoleWithItsWebIdentity(t *testing.T) {
 	setVariables(t, "AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY= AWS_SESSION_TOKEN= AWS_REGION=us-east-1 AWS_ENDPOINT_URL_STS="+elsewhere.URL+
 		" AWS_ROLE_ARN=arn:aws:iam::"+account+":role/app AWS_WEB_IDENTITY_TOKEN_FILE="+token)
 	testenv.Contains(t, command(t, 0, "work", "q", "--endpoint", s.API, "--once", "--", "cat"), "hello")
+
+	clitest.WriteFile(t, token, key.Token(issuer, time.Now(), nil, testissuer.Members{"aud": "vault"}))
+	for file, want := range map[string]string{token: "audience", token + "2": "no such file"} {
+		t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", file)
+		if got := command(t, 1, "work", "q", "--endpoint", s.API, "--until-empty", "--", "cat"); !strings.Contains(got, want) || strings.Contains(got, "started") {
+			t.Errorf("got %s, want only an error with %q", got, want)
+		}
+	}
 }
 
 func TestWebIdentityIsEnoughToEnforceAccess(t *testing.T) {

@@ -3,12 +3,14 @@ package iamcmd
 import (
 	"maps"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
 )
 
@@ -37,12 +39,20 @@ func (c *roleList) Run(out *cmdutil.Console) error {
 // oneRole is embedded in commands about one role.
 type oneRole struct {
 	accountClient
-	Role string `arg:"" help:"Name of the role."`
+	Role string `arg:"" help:"Name or ARN of the role."`
+}
+
+// splitARN replaces an ARN with the name and the account that it contains.
+func (c *oneRole) splitARN() {
+	if a, ok := arns.Parse(c.Role); ok && a.Service == "iam" && strings.HasPrefix(a.Resource, "role/") {
+		c.Account, c.Role = a.Account, path.Base(a.Resource)
+	}
 }
 
 type roleShow struct{ oneRole }
 
 func (c *roleShow) Run(out *cmdutil.Console) error {
+	c.splitARN()
 	var r admin.Role
 	if err := c.call(out, adminRequest{method: http.MethodGet, path: route{"roles", c.Role}}, &r); err != nil {
 		return err
@@ -61,5 +71,6 @@ func (c *roleShow) Run(out *cmdutil.Console) error {
 type roleRevoke struct{ oneRole }
 
 func (c *roleRevoke) Run(out *cmdutil.Console) error {
+	c.splitARN()
 	return c.change(out, adminRequest{method: http.MethodDelete, path: route{"roles", c.Role, "sessions"}}, "revoked the sessions of role "+c.Role)
 }

@@ -6,19 +6,34 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"holdfast.internal/internal/cli/adminclient"
 	"holdfast.internal/internal/cli/cmdutil"
+	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/internal/services/lambda/lambdaadmin"
 )
 
 type functionEntry struct {
 	adminclient.OneNode
-	Name string `arg:"" help:"NAME or ACCOUNT/NAME, with an optional :QUALIFIER. The patterns * and ACCOUNT/* serve all created functions without their own entry."`
+	Name string `arg:"" help:"NAME, ACCOUNT/NAME or ARN, with an optional :QUALIFIER. The patterns * and ACCOUNT/* serve all created functions without their own entry."`
 }
 
 func (c *functionEntry) address() string {
 	return adminclient.URL(c.Admin) + "/functions/" + url.PathEscape(c.Name)
+}
+
+// resolveARN replaces an ARN with the name of its entry. That omits the cluster's own account, because ACCOUNT/NAME would
+// be a second entry, and hide NAME.
+func (c *functionEntry) resolveARN(out *cmdutil.Console) error {
+	a, isARN := arns.Parse(c.Name)
+	name, isFunction := strings.CutPrefix(a.Resource, "function:")
+	if !isARN || !isFunction {
+		return nil
+	}
+	own, err := adminclient.AccountOr(out, c.Admin, "", adminclient.StaleFlag{Stale: true})
+	c.Name = strings.TrimPrefix(a.Account+"/"+name, own+"/")
+	return err
 }
 
 type functionBind struct {
@@ -27,6 +42,9 @@ type functionBind struct {
 }
 
 func (c *functionBind) Run(out *cmdutil.Console) error {
+	if err := c.resolveARN(out); err != nil {
+		return err
+	}
 	body, err := json.Marshal(lambdaadmin.FunctionURL{URL: c.URL})
 	if err != nil {
 		return err
@@ -41,6 +59,9 @@ func (c *functionBind) Run(out *cmdutil.Console) error {
 type functionUnbind struct{ functionEntry }
 
 func (c *functionUnbind) Run(out *cmdutil.Console) error {
+	if err := c.resolveARN(out); err != nil {
+		return err
+	}
 	if err := adminclient.Call(out.Ctx, http.MethodDelete, c.address(), nil, adminclient.SettingTimeout, &struct{}{}); err != nil {
 		return err
 	}
