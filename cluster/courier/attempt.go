@@ -115,7 +115,7 @@ func (d *dispatcher) loggedDetail(ctx context.Context, r delivery.Result) string
 		if r.Detail == "" || d.Logger.Enabled(ctx, slog.LevelDebug) {
 			return r.Detail
 		}
-		return "withheld; holdfast topic jobs shows it"
+		return "withheld; holdfast topic subscriptions, bus rules or schedule list shows it"
 	}
 }
 
