@@ -122,6 +122,7 @@ const (
 	noDeadLetterQueue
 	noSubscriptionDeadLetterQueue
 	noTargetDeadLetterQueue
+	placeholderRole
 )
 
 type rule struct {
@@ -191,4 +192,5 @@ var kinds = [...]rule{
 	noDeadLetterQueue:             {"no-dead-letter-queue", Advice},
 	noSubscriptionDeadLetterQueue: {"no-subscription-dead-letter-queue", Advice},
 	noTargetDeadLetterQueue:       {"no-target-dead-letter-queue", Advice},
+	placeholderRole:               {"placeholder-role", Advice},
 }

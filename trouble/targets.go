@@ -2,6 +2,7 @@ package trouble
 
 import (
 	"fmt"
+	"path"
 
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/target"
@@ -53,6 +54,7 @@ var targetRules = []struct {
 	{targetPaused, func(t *targetfacts.Target) (string, bool) { return "", t.Paused }, (*Report).describePaused},
 	{targetFailing, func(t *targetfacts.Target) (string, bool) { return t.ARN, isFailing(t) }, (*Report).describeFailing},
 	{noTargetDeadLetterQueue, func(t *targetfacts.Target) (string, bool) { return "", t.DeadLetterARN == "" && !t.Idle }, (*Report).describeNoDeadLetterQueue},
+	{placeholderRole, withPlaceholder, (*Report).describePlaceholder},
 }
 
 func isFailing(t *targetfacts.Target) bool {
@@ -105,8 +107,20 @@ func (*Report) describeAccessDenied(sh shell, _ sns.TopicKey, t *targetfacts.Tar
 	result, command := "fail", sh.listTargets(SubjectOfSource(t.SourceARN))
 	if d := target.ParseDestination(t.DeniedARN); d.Kind == target.Function {
 		result, command = "wait, and fail at their maximum age", sh.on("function", "show", d.Name)
+		if t.RoleARN != "" {
+			command = sh.on("role", "show", path.Base(t.RoleARN))
+		}
 	}
 	return fmt.Sprintf("Deliveries to %s %s, because %s", t.DeniedARN, result, t.AccessDenial), command
+}
+
+func withPlaceholder(t *targetfacts.Target) (string, bool) {
+	return t.Placeholder, t.Placeholder != "" && !target.IsDefaultRole(t.Placeholder) && !t.Idle
+}
+
+func (*Report) describePlaceholder(sh shell, _ sns.TopicKey, t *targetfacts.Target) (text, command string) {
+	return fmt.Sprintf("The RoleArn %q is a placeholder, because the account had no such role when the target was written. No role's policies "+
+		"limit its deliveries. Write the target again with the ARN of an existing role.", t.Placeholder), sh.listTargets(SubjectOfSource(t.SourceARN))
 }
 
 // deniedBy returns the ARN of the destination, or else of the dead-letter queue, whose policy has a Deny with the given

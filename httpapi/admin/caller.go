@@ -7,6 +7,7 @@ import (
 	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/internal/pure/arns"
 	"holdfast.internal/policy"
+	"holdfast.internal/raftfsm"
 )
 
 // caller identifies the sender of a request. Exactly one of trusted, root, token and user is set, or none if the sender
@@ -51,6 +52,7 @@ type Caller struct {
 
 	// QueuePoliciesEnforced is true if a queue accepts messages from a topic only when its policy allows them.
 	QueuePoliciesEnforced bool `json:"queue_policies_enforced,omitempty"`
+	AccessEnforced        bool `json:"access_enforced,omitempty"`
 }
 
 // ARNs returns the partition and region of the cluster's ARNs.
@@ -64,7 +66,7 @@ func (s *server) describe(c caller) Caller {
 	settings := s.Node.Settings()
 	described := Caller{
 		Account: settings.Account, Operator: c.isOperator(), Region: settings.Region, Partition: settings.Partition,
-		QueuePoliciesEnforced: settings.RequiresQueuePolicy(),
+		QueuePoliciesEnforced: settings.RequiresQueuePolicy(), AccessEnforced: settings.Access == raftfsm.PoliciesEnforce,
 	}
 	if c.user != nil {
 		described.Account, described.User, described.Session = c.user.Account, c.user.Name, c.user.Session

@@ -36,6 +36,7 @@ type Job struct {
 	LastStatus    uint16 `json:"last_status"` // HTTP or SMTP status; 0 if there was no response
 	// LastFailure is the subscription's latest failure, which may belong to a different delivery.
 	LastFailure Failure `json:"last_failure,omitzero"`
+	Problem     string  `json:"problem,omitempty"` // why the subscription's function is not invoked
 }
 
 // JobPage is the response to GET /jobs. A short or empty page is not necessarily the last.
@@ -82,8 +83,13 @@ func (s *server) getJobs(w http.ResponseWriter, r *http.Request) {
 	}
 	page := s.jobsFor(callerOf(r), query)
 	response := JobPage{Jobs: make([]Job, 0, len(page.Jobs))}
-	for _, j := range page.Jobs {
+	var problem string
+	for i, j := range page.Jobs {
+		if i == 0 || j.Subscription != page.Jobs[i-1].Subscription {
+			problem = s.invocationProblem(j.Subscription, j.Protocol, j.Endpoint)
+		}
 		job, topic := newJob(show, &j), j.Subscription.Topic
+		job.Problem = problem
 		if isInternal(topic) && s.completeTargetJob(r, &job, &j) || !isInternal(topic) && s.Lists(r, trouble.SubjectOfTopic(topic)) {
 			response.Jobs = append(response.Jobs, job)
 		}

@@ -86,11 +86,16 @@ func makeUnique(entry *sns.PublishEntry) {
 }
 
 func newMatch(show *redactor, v *sns.Forecast) Match {
+	key := sns.SubscriptionKey{Topic: v.Topic, ID: v.Subscription}
 	m := Match{
-		ARN: show.arn(sns.SubscriptionKey{Topic: v.Topic, ID: v.Subscription}), Protocol: v.Protocol.String(),
+		ARN: show.arn(key), Protocol: v.Protocol.String(),
 		Endpoint: sns.MaskedEndpoint(v.Protocol, v.Endpoint), Filter: each(v.Lines, newFilterLine),
 	}
-	m.Outcome, m.Reason = describeFate(v)
+	if m.Outcome, m.Reason = describeFate(v); m.Outcome == "delivered" {
+		if problem := show.server.invocationProblem(key, v.Protocol, v.Endpoint); problem != "" {
+			m.Outcome, m.Reason = "held", problem
+		}
+	}
 	return m
 }
 

@@ -22,6 +22,7 @@ import (
 	"holdfast.internal/httpapi/history"
 	"holdfast.internal/httpapi/verdicts"
 	"holdfast.internal/iam"
+	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/httpapi/adminapi"
 	"holdfast.internal/internal/httpapi/rolesession"
 	"holdfast.internal/raftfsm"
@@ -120,6 +121,7 @@ type server struct {
 
 	users        verdicts.Callers
 	roleSessions rolesession.Cache
+	invocations  invocation.Authorizer
 
 	codePrefix string // random prefix that identifies the sign-in codes issued by this process
 	codes      signInCodes

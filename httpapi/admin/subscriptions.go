@@ -30,6 +30,7 @@ type Subscription struct {
 	Jobs          int     `json:"jobs,omitempty"`
 	Failures      uint32  `json:"failures,omitempty"` // retryable failures since the last success
 	LastFailure   Failure `json:"last_failure,omitzero"`
+	Problem       string  `json:"problem,omitempty"` // why its function is not invoked
 
 	SubscriptionSettings
 }
@@ -53,7 +54,7 @@ func (s *server) newSubscription(show *redactor, settings *raftfsm.Settings, lis
 		ARN: show.arn(key), Protocol: listed.Protocol.String(),
 		Endpoint: sns.MaskedEndpoint(listed.Protocol, listed.Endpoint), Owner: listed.Owner, Pending: listed.Pending,
 		Token: d.Token, Paused: d.Paused, Silent: d.Silent, Jobs: d.Jobs, Failures: d.Failures, LastFailure: show.failure(key.Topic, d.LastFailure),
-		SubscriptionSettings: s.subscriptionSettings(key),
+		SubscriptionSettings: s.subscriptionSettings(key), Problem: s.invocationProblem(key, listed.Protocol, listed.Endpoint),
 	}
 	if found && listed.Pending {
 		sub.PendingReason = pendingReason(settings, listed.Protocol, &d)

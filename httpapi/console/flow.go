@@ -173,6 +173,8 @@ func (f *flowView) newBox(b flow.Box) *flowBox {
 	}
 	if t := b.Traffic; t.PerSecond != nil {
 		add(t.Name, rate(*t.PerSecond)+" "+t.Name+"/s")
+	} else if t.Total == 1 {
+		add(t.Name, "1 "+strings.TrimSuffix(t.Name, "s"))
 	} else if t.Name != "" {
 		add(t.Name, number(t.Total)+" "+t.Name)
 	}

@@ -113,3 +113,9 @@ func TestFirstMapShowsABusyQueueThatIsDrained(t *testing.T) {
 	s.skip(2 * time.Second)
 	s.get("/map").want(200, ">working<")
 }
+
+func TestMapCountsOneEventInTheSingular(t *testing.T) {
+	s := newSiteWith(t, services.All())
+	s.submit(s.get("/bus/send"+defaultBusQuery), "source", "shop", "type", "order").want(200)
+	s.get("/map").want(200, ">1 event<")
+}

@@ -69,6 +69,7 @@ func isPattern(entry string) bool { return strings.HasSuffix(entry, "*") }
 type functionView struct {
 	functionRow
 	Definition *lambdaadmin.FunctionDetails // nil unless the function was created and the user may read it
+	Failed     *lambdaadmin.FunctionDetails // nil unless it has a LastFailure
 	Findings   []findingRow
 	Card       mappingCard
 	Actions    actionBar
@@ -100,15 +101,23 @@ func functionPage(v *request) error {
 	})
 }
 
-// addDefinition adds what only a created function has.
+// addDefinition adds the last failure, and what only a created function has.
 func (page *functionView) addDefinition(v *request) (err error) {
 	route := functionRoute(page.Account, page.Name)
-	if !page.Created || v.may(http.MethodGet, route) != nil {
+	if !page.Exists || v.may(http.MethodGet, route) != nil {
 		return nil
 	}
-	if err := v.get(route, &page.Definition); err != nil {
+	var details lambdaadmin.FunctionDetails
+	if err := v.get(route, &details); err != nil {
 		return err
 	}
+	if details.LastFailure != nil {
+		page.Failed = &details
+	}
+	if !page.Created {
+		return nil
+	}
+	page.Definition = &details
 	query := viewQuery{"account": page.Account, "prefix": page.Unqualified()}
 	page.Findings, _, err = v.targetFindings(query, func(s trouble.Subject) bool { return s == page.box() })
 	return err

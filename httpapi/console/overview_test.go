@@ -34,7 +34,7 @@ func (s *site) wantPollToFit(path string) {
 
 func TestOverviewOfAFreshNode(t *testing.T) {
 	s := newSite(t)
-	s.get("/").want(200, "No problems found", "Authentication disabled", "--endpoint-url "+s.api).lacks(`class="findings"`)
+	s.get("/").want(200, "No problems found", "Console sign-in disabled", "--endpoint-url "+s.api).lacks(`class="findings"`)
 	s.wantPollToFit("/")
 }
 

@@ -63,6 +63,12 @@ func (r roleRow) PolicyNames() []string {
 // MaxSessionMS returns the longest duration of a session in milliseconds.
 func (r roleRow) MaxSessionMS() int64 { return int64(r.MaxSessionSeconds) * 1_000 }
 
+// causes reports whether a finding is about one of the role's policies, or names the role as the cause of a denial.
+func (r roleRow) causes(f trouble.Finding) bool {
+	ofPolicy := strings.HasPrefix(f.Subject.Name+"/", "role/"+r.Name+"/") || slices.Contains(r.Attached, f.Subject.Name)
+	return f.Subject.Type == trouble.PolicySubject && ofPolicy || strings.Contains(f.Text, "the role "+r.ARN+" ")
+}
+
 func (r roleRow) route() string {
 	return strings.ReplaceAll(pathOf("accounts", r.Account, "roles", r.Name), ".", "%2E")
 }
@@ -113,7 +119,13 @@ func rolePage(v *request) error {
 		TrustPolicy policyView
 		Policies    []rolePolicy
 		Revoke      action
+		Findings    []findingRow
 	}{roleRow: r, TrustPolicy: statementsOf(string(r.Trust)), Revoke: v.revokeSessionsButton(r)}
+	var found trouble.Selection
+	if err := v.get("/trouble"+viewQuery{"account": r.Account}.With("limit", admin.MaxFindings, "nodes", false), &found); err != nil {
+		return err
+	}
+	page.Findings = v.findingRows(slices.DeleteFunc(found.Findings, func(f trouble.Finding) bool { return !r.causes(f) }))
 	for _, name := range r.Attached {
 		var p admin.Policy
 		if err := v.get(pathOf("accounts", r.Account, "policies", name), &p); err != nil {

@@ -32,3 +32,12 @@ func TestRolePagesShowPoliciesAndRevokeSessions(t *testing.T) {
 	s.get(page).want(403)
 	s.get("/roles").want(200, "has no roles").lacks("ship", "Other accounts")
 }
+
+func TestRolePageShowsItsOwnFindings(t *testing.T) {
+	const trust = `{"Statement":{"Effect":"Allow","Action":"sts:AssumeRole","Principal":{"Service":"lambda.amazonaws.com"}}}`
+	s := newSite(t)
+	s.changeIdentities(iam.CreateRole{Account: ownAccount, Role: "ship", Trust: trust}, iam.CreateRole{Account: ownAccount, Role: "shipping", Trust: trust},
+		iam.PutRolePolicy{Account: ownAccount, Role: "shipping", Policy: "p", Document: `{"Statement":{"Effect":"Allow","Action":"sqs:SendMesage","Resource":"*"}}`})
+	s.get("/role?name=shipping").want(200, "cannot match")
+	s.get("/role?name=ship").want(200).lacks("cannot match")
+}

@@ -45,7 +45,7 @@ func TestSignInLeadsBackToTheLink(t *testing.T) {
 	s := newSite(t, asksEverybody)
 	s.get("/cluster?a=b").want(200).wantHeader("Refresh", "0; url=./cluster?a=b&reloaded=1").lacks("us-east-1")
 	s.get("/cluster?a=b&reloaded=1").want(200, `name="next" value="/cluster?a=b"`)
-	s.post("/sign-in", rootForm("/cluster?a=b")).want(200, "Members", "Sign out").lacks("Authentication disabled")
+	s.post("/sign-in", rootForm("/cluster?a=b")).want(200, "Members", "Sign out").lacks("Console sign-in disabled")
 	if got := s.get("/cluster?a=b&reloaded=1").want(200, "Members").URL.RawQuery; got != "a=b" {
 		t.Errorf("got the query %q, want it without the mark", got)
 	}

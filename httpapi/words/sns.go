@@ -141,7 +141,7 @@ var snsTexts = map[sns.Reason]string{
 	// Lambda functions, pending deliveries and redrives.
 	sns.ReasonBadFunctionARN:    invalid + "Lambda endpoint ARN",
 	sns.ReasonForeignFunction:   invalid + "Endpoint Reason: the function must be in the subscriber's account, {0}",
-	sns.ReasonUnknownFunction:   invalid + "Endpoint Reason: Holdfast has no URL for the function {0}; the operator must run holdfast function bind",
+	sns.ReasonUnknownFunction:   invalid + "Endpoint Reason: Holdfast has no URL for the function {0}; the operator must run holdfast function bind NAME URL",
 	sns.ReasonNoSuchJob:         "Pending delivery does not exist",
 	sns.ReasonProtocolHasNoJobs: invalid + "{0} subscriptions have no pending deliveries",
 	sns.ReasonTargetHasNoJobs:   invalid + "only a target that is a function has pending deliveries; to stop other deliveries, disable the rule or schedule",

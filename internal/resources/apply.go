@@ -86,6 +86,7 @@ func Apply(ctx context.Context, clients *awsclient.Clients, file *File, options 
 		}
 	}
 	report := Report{Changes: []Change{}, Rejected: []Problem{}, Warnings: append([]Problem{}, file.warnings...)}
+	report.Warnings = append(report.Warnings, a.placeholderWarnings(ctx, file)...)
 	report.Remaining = &File{
 		roles:         remaining(a, &report, file.roles),
 		queues:        remaining(a, &report, file.queues),

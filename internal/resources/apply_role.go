@@ -107,6 +107,7 @@ type iamList struct {
 	PolicyNames      []string        `xml:"PolicyNames>member"`
 	AttachedPolicies []managedPolicy `xml:"AttachedPolicies>member"`
 	Policies         []managedPolicy `xml:"Policies>member"`
+	RoleARNs         []string        `xml:"Roles>member>Arn"`
 	Marker           string
 }
 

@@ -230,6 +230,9 @@ func TestDeniedScheduleWaitsInItsFirstMinute(t *testing.T) {
 	})
 	runDenyNode(t, "never allowed", raftfsm.StateVersion, func(n *denyNode) {
 		create(n)
+		time.Sleep(30 * time.Second)
+		n.Expect("GET /schedules", "waiting for its role")
+		n.expectReported("target-denied", "!schedule-overdue")
 		expect(n, 0, 1)
 	})
 }

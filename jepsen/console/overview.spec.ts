@@ -16,7 +16,7 @@ test("a fresh node is well, and a dead letter shows without a click", async ({ p
   });
   await page.goto(node.adminURL);
   await expect(page.locator("h1")).toHaveText("No problems found");
-  await expect(page.getByText("Authentication disabled")).toBeVisible();
+  await expect(page.getByText("Console sign-in disabled")).toBeVisible();
   const findings = page.getByRole("list", { name: "Findings" });
   await expect(findings).toHaveCount(0);
   expect(documents).toEqual([node.url()]);

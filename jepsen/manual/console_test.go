@@ -11,7 +11,7 @@ func TestConsolePage(t *testing.T) {
 	p := open(t, "console.md")
 	serve(p)
 	address := submatch(t, `(http://\S+/console/)`, p.Run("holdfast console"))
-	testenv.Contains(t, p.Shell("curl -fsS "+address), "Authentication disabled")
+	testenv.Contains(t, p.Shell("curl -fsS "+address), "Console sign-in disabled")
 
 	p.Server("n1").Stop()
 	p.Run("--console read")

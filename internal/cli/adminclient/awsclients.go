@@ -28,6 +28,7 @@ func AWSClients(out *cmdutil.Console, address, account string) (*awsclient.Clien
 		account = caller.Account
 	}
 	clients := awsclient.New(caller.ARNs(), account, !caller.QueuePoliciesEnforced, adminTransport(address))
+	clients.AccessEnforced = caller.AccessEnforced
 	listSenders := clients.Senders
 	clients.Senders = func(ctx context.Context, queue string) (topicARNs []string, err error) { // tries a single admin request before falling back to listSenders
 		var senders admin.QueueTopics

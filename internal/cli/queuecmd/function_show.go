@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"text/tabwriter"
@@ -54,6 +55,9 @@ func (c *functionShow) Run(out *cmdutil.Console) error {
 	return cmdutil.Flush(table)
 }
 
+// shellName matches the names that a shell can assign to, which it does only if they are not quoted.
+var shellName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+
 func (c *functionShow) showEnvironment(out *cmdutil.Console) error {
 	var environment lambdaadmin.FunctionEnvironment
 	if err := c.get(out, "/environment", &environment); err != nil {
@@ -63,7 +67,11 @@ func (c *functionShow) showEnvironment(out *cmdutil.Console) error {
 		return cmdutil.WriteJSON(out.Stdout, environment)
 	}
 	for _, name := range slices.Sorted(maps.Keys(environment.Variables)) {
-		if _, err := fmt.Fprintf(out.Stdout, "%s=%s\n", cmdutil.ShellQuote(name), cmdutil.ShellQuote(environment.Variables[name])); err != nil {
+		value := environment.Variables[name]
+		if !shellName.MatchString(name) {
+			name = cmdutil.ShellQuote(name)
+		}
+		if _, err := fmt.Fprintf(out.Stdout, "%s=%s\n", name, cmdutil.ShellQuote(value)); err != nil {
 			return err
 		}
 	}
@@ -91,6 +99,9 @@ func writeFunction(table io.Writer, f *lambdaadmin.FunctionDetails) {
 		row("timeout", timeout)
 		row("concurrency", concurrency)
 	}
+	if last := f.LastFailure; last != nil {
+		row("last failure", fmt.Sprintf("%s, from %s: %s", cmdutil.TimeText(last.AtMS), f.LastFailureSource, last))
+	}
 	if !f.Created {
 		return
 	}
@@ -102,6 +113,7 @@ func writeFunction(table io.Writer, f *lambdaadmin.FunctionDetails) {
 	for _, statement := range document.Statement {
 		row("policy", string(statement))
 	}
+	row("retries", fmt.Sprintf("%d after a handler error", f.Retries()))
 	row("on failure", f.OnFailureARN)
 	row("dead letters", f.DeadLetterARN)
 	row("no effect", "code, runtime, handler, environment, layers, memory and the other hosting options")

@@ -133,7 +133,7 @@ func writeSubscriptions(w io.Writer, all []admin.Subscription) error {
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", s.Protocol, cmdutil.OneLine(s.Endpoint), state, s.ARN)
 	}
 	for _, s := range all {
-		if !s.Pending && !s.Silent && s.Jobs == 0 && s.LastFailure == (admin.Failure{}) {
+		if !s.Pending && !s.Silent && s.Jobs == 0 && s.Problem == "" && s.LastFailure == (admin.Failure{}) {
 			continue
 		}
 		_, _ = fmt.Fprintf(table, "\n%s %s\n", s.Protocol, cmdutil.OneLine(s.Endpoint))
@@ -145,6 +145,7 @@ func writeSubscriptions(w io.Writer, all []admin.Subscription) error {
 		default:
 			_, _ = fmt.Fprintf(table, "  pending deliveries: %d\n", s.Jobs)
 		}
+		writeProblem(table, s.Problem)
 		writeFailure(table, s.LastFailure)
 	}
 	return cmdutil.Flush(table)

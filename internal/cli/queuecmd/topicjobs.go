@@ -84,6 +84,12 @@ func (d Deliveries) List(out *cmdutil.Console, c DeliveryQuery) error {
 	return writeJobs(out.Stdout, &all, c.Numbered)
 }
 
+func writeProblem(w io.Writer, problem string) {
+	if problem != "" {
+		_, _ = fmt.Fprintf(w, "  problem: %s\n", cmdutil.OneLine(problem))
+	}
+}
+
 // writeJobs writes one table of pending deliveries per subscription.
 func writeJobs(w io.Writer, page *admin.JobPage, numbered bool) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
@@ -93,6 +99,7 @@ func writeJobs(w io.Writer, page *admin.JobPage, numbered bool) error {
 			if j.Source != "" {
 				_, _ = fmt.Fprintf(table, "  target of %s\n", j.Source)
 			}
+			writeProblem(table, j.Problem)
 			writeFailure(table, j.LastFailure)
 			if j.BreakerOpen {
 				_, _ = fmt.Fprintln(table, "  the circuit breaker is open, so only one delivery is attempted at a time")

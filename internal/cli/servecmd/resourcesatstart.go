@@ -165,6 +165,7 @@ func (b *broker) applyRemaining(ctx context.Context) (problems []string) {
 	d, settings := b.resources, b.node.Settings()
 	node := httpapi.Principal{Account: settings.Account, Identity: audit.Identity{Type: audit.AWSService}, Secure: true, APIURL: b.apiURL()}
 	clients := awsclient.New(settings.ARNs(), settings.Account, !settings.RequiresQueuePolicy(), func(r *http.Request) (*http.Response, error) { return b.api.Call(r, node) })
+	clients.AccessEnforced = settings.Access == raftfsm.PoliciesEnforce
 	logged := time.Now()
 	report, err := resources.Apply(ctx, clients, d.remaining, resources.Options{
 		Progress: func(stage string, done, total int) {

@@ -1,6 +1,7 @@
 package invocation
 
 import (
+	"slices"
 	"strings"
 
 	"holdfast.internal/internal/pure/arns"
@@ -50,9 +51,23 @@ func (a *Authorizer) Invoke(v raftfsm.View, now sqs.Time, from target.Invoker, f
 		return Denial{}
 	}
 	return Denial{
-		"the function's policy does not allow " + service,
+		"the function's policy does not allow " + service + nearMiss(resources(v, f)[0].Policy, service),
 		"Add a permission (aws lambda add-permission) for " + invoke + " with that principal and the source ARN " + from.SourceARN,
 	}
+}
+
+// nearMiss returns a phrase that names a statement which allows the service only for other requests, or "". It omits the
+// statement's conditions, because those who read a denial may not be allowed to read the policy.
+func nearMiss(d *policy.Document, service string) string {
+	if d == nil {
+		return ""
+	}
+	for _, s := range d.Statements {
+		if !s.Deny && s.Sid != "" && slices.ContainsFunc(s.Principals, func(p policy.Principal) bool { return p.Name == service }) {
+			return " for this source; its statement " + s.Sid + " does not match"
+		}
+	}
+	return ""
 }
 
 func (a *Authorizer) invokeAsRole(v raftfsm.View, now sqs.Time, from target.Invoker, f *Function) Denial {

@@ -35,6 +35,8 @@ type Clients struct {
 
 	// OpenQueues is true if a queue without a policy accepts messages from every topic of its account.
 	OpenQueues bool
+	// AccessEnforced is true if the access setting is known to be enforce.
+	AccessEnforced bool
 	// Senders returns the ARNs of the account's topics that send to a queue. The default calls
 	// ListSenders each time; a caller may set a cheaper source.
 	Senders func(ctx context.Context, queue string) ([]string, error)

@@ -29,6 +29,8 @@ type Target struct {
 	Denial, DeadLetterDenial target.Denial
 
 	RoleARN string // the role that the target is bound to, if any
+	// Placeholder is the RoleArn of a target that is not bound. It is set only where targetadmin.ExpectsRoles.
+	Placeholder string
 	// AccessDenial says why the role, or the policy of a function, does not allow deliveries to DeniedARN, and how to
 	// allow them. DeniedARN is ARN, or a former function that still has pending deliveries.
 	AccessDenial, DeniedARN string

@@ -23,11 +23,13 @@ func (s *service) addFacts(facts *trouble.Facts) {
 	for _, b := range buses {
 		arriving := busEvents{BusKey: b.BusKey, settings: &settings, relayed: relayed, fedByDefaultBus: func() bool { return fed()[b.BusKey] }}
 		group := targetfacts.Group{Topic: b.Topic(), Incomplete: b.Rules > share}
-		left, overdue := share, false
+		left, overdue, expectsRoles := share, false, targetadmin.ExpectsRoles(s.node, b.Account)
 		for rule := range s.inspectRules(in, b.BusKey, "", "") {
 			var arns []string
-			for _, c := range rule.conditions {
-				c.Idle = !rule.Enabled()
+			for i, c := range rule.conditions {
+				if c.Idle = !rule.Enabled(); expectsRoles && c.RoleARN == "" {
+					c.Placeholder = rule.Targets[i].GivenRoleARN
+				}
 				group.Targets, arns = append(group.Targets, c.Target), append(arns, c.ARN)
 			}
 			if !overdue && rule.TimerRunning() && targetadmin.IsOverdue(rule.Due, facts.Now) {

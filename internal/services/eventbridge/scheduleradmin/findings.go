@@ -36,15 +36,23 @@ func (s *service) addFacts(facts *trouble.Facts) {
 		}
 	})
 	share, in := targetadmin.Share(groups, func(g scheduler.Group) int { return g.Schedules }), s.inspector()
+	known := &placeholders{roles: map[uint64]string{}}
+	known.previous, _ = s.placeholderRoles.Load().(map[uint64]string)
+	defer s.placeholderRoles.Store(known.roles)
 	for _, g := range groups {
 		group := targetfacts.Group{Topic: g.Topic(), Targets: make([]targetfacts.Target, 0, min(g.Schedules, share)), Incomplete: g.Schedules > share}
 		var longestDue *scheduler.Schedule
-		if earliest.Group == g.GroupKey {
+		if earliest.Group == g.GroupKey && !awaitsRole(&earliest, facts) {
 			longestDue = &earliest
 		}
+		expectsRoles := targetadmin.ExpectsRoles(s.node, g.Account)
 		for sc := range s.sample(in, g.GroupKey, share) {
+			if expectsRoles && sc.Target.RoleARN == "" {
+				sc.condition.Placeholder = s.placeholderOf(known, &sc.Schedule)
+			}
 			group.Targets = append(group.Targets, sc.condition.Target)
-			if !sc.Paused && (longestDue == nil || sc.Due < longestDue.Due) { // a postponed schedule may be more overdue than the schedule that wakes first
+			// A postponed schedule may be more overdue than the schedule that wakes first.
+			if !sc.Paused && !awaitsRole(&sc.Schedule, facts) && (longestDue == nil || sc.Due < longestDue.Due) {
 				longestDue = new(sc.Schedule)
 			}
 		}
@@ -56,6 +64,11 @@ func (s *service) addFacts(facts *trouble.Facts) {
 			facts.Problems = append(facts.Problems, failed(scheduler.Key{Group: g.GroupKey, Name: f.Schedule}, f.Outcome))
 		}
 	}
+}
+
+// awaitsRole reports whether a schedule was just postponed because its role is denied, which target-denied reports.
+func awaitsRole(sc *scheduler.Schedule, facts *trouble.Facts) bool {
+	return sc.Last.Result == scheduler.AwaitingRole && !targetadmin.IsOverdue(sc.Last.Time, facts.Now)
 }
 
 // sample yields the first size schedules of a group, then up to size more that have a subscription. A schedule has a

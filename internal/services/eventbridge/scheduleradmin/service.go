@@ -1,12 +1,14 @@
 // Package scheduleradmin exposes schedules and groups to operators through admin API routes, metrics and findings.
 //
-// This state is replicated, so any node reads it locally. The package never scans all schedules or reads their inputs.
+// This state is replicated, so any node reads it locally. The package never scans all schedules, and reads their
+// stored details only for placeholder roles.
 package scheduleradmin
 
 import (
 	"iter"
 	"net/http"
 	"strings"
+	"sync/atomic"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/internal/httpapi/adminapi"
@@ -22,11 +24,13 @@ import (
 type service struct {
 	node *cluster.Node
 	port adminapi.Port
+
+	placeholderRoles atomic.Value // placeholders.roles of the latest health check
 }
 
 // New returns EventBridge Scheduler's part of the admin API.
 func New(node *cluster.Node, port adminapi.Port) adminapi.Part {
-	s := &service{node, port}
+	s := &service{node: node, port: port}
 	resource := func(of trouble.SubjectType, lookup func(account, name string) *policy.Resource) adminapi.ResourceType {
 		return adminapi.ResourceType{
 			Type: of, Lookup: lookup, Metric: "holdfast_scheduler_findings", MetricLabel: "resource",

@@ -31,6 +31,14 @@ func Share[G any](groups []G, size func(G) int) int {
 	}
 }
 
+// ExpectsRoles reports whether a placeholder role in an account is likely to be a mistake.
+func ExpectsRoles(n Viewer, account string) (expects bool) {
+	n.View(func(v raftfsm.View) {
+		expects = v.Settings().Access == raftfsm.PoliciesEnforce && len(v.Identities().Roles(account)) > 0
+	})
+	return expects
+}
+
 // IsOverdue reports whether a schedule or scheduled rule should have fired by now.
 func IsOverdue(due, now sqs.Time) bool { return due <= now.Add(-overdueAfter) }
 

@@ -5,6 +5,7 @@ import (
 
 	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/pure/target"
+	"holdfast.internal/internal/raftfsm/loss"
 	"holdfast.internal/internal/services/lambda"
 	"holdfast.internal/internal/services/lambda/lambdaworker"
 	"holdfast.internal/internal/trouble/flow"
@@ -23,10 +24,15 @@ func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
 	if facts.AccessEnforced {
 		s.addDenials(b, facts, mappings) // first, because parallel arrows keep the first problem
 	}
-	traffic := s.addMappings(b, mappings)
+	traffic, notes := s.addMappings(b, mappings), map[trouble.Subject]string{}
+	for _, failed := range s.failedInvocations() {
+		if facts.Now.Sub(failed.At) < loss.Window {
+			notes[b.Destination(failed.Function)] = "failed recently"
+		}
+	}
 	for _, f := range allFunctions(s.directory()) {
 		box := flow.Box{Subject: b.FunctionOf(f.Account, f.Name)}
-		if box.Traffic = traffic[box.Subject]; f.Created {
+		if box.Traffic, box.Note = traffic[box.Subject], notes[box.Subject]; f.Created {
 			s.addCreated(b, facts, box, &f)
 		} else { // it is a part of the settings, so whoever may read the account sees it
 			box.Owner = trouble.Subject{Type: trouble.AccountSubject, Account: box.Account, Name: box.Account}

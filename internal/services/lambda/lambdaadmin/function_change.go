@@ -66,6 +66,9 @@ func checkEntry(name, url string) error {
 	if strings.Contains(url, ",") {
 		return errors.New("write a comma in the URL as %2C")
 	}
+	if !strings.HasSuffix(name, "*") && (strings.Contains(url, "{name}") || strings.Contains(url, "{account}")) {
+		return errors.New("{name} and {account} are replaced only in the URL of a pattern; write their values, or bind * or ACCOUNT/*")
+	}
 	_, err := delivery.Rules{Functions: name + "=" + url}.ParseFunctions()
 	return cmp.Or(errors.Unwrap(err), err)
 }

@@ -164,6 +164,7 @@ func (s *service) getFunction(w http.ResponseWriter, r *http.Request) {
 			details.MaximumEventAgeMS = int64(*cmp.Or(c.MaxAgeSeconds, new(0))) * 1000
 		}
 	}
+	details.LastFailure, details.LastFailureSource = s.lastFailure(r, d, &f)
 	s.port.Respond(w, details)
 }
 

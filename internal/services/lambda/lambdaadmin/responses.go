@@ -1,6 +1,7 @@
 package lambdaadmin
 
 import (
+	"cmp"
 	"strings"
 
 	"holdfast.internal/internal/services/lambda"
@@ -49,6 +50,10 @@ type FunctionDetails struct {
 	Function
 	ARN string `json:"arn"`
 
+	// The latest failed invocation by a topic, rule or schedule, and the ARN of that source.
+	LastFailure       *Failure `json:"last_failure,omitempty"`
+	LastFailureSource string   `json:"last_failure_source,omitempty"`
+
 	// The definition of a created function. Function has the limits that apply.
 	RoleARN              string `json:"role_arn,omitempty"`
 	Policy               string `json:"policy,omitempty"`
@@ -58,6 +63,12 @@ type FunctionDetails struct {
 	DeadLetterARN        string `json:"dead_letter_arn,omitempty"`
 	MaximumRetryAttempts *int   `json:"maximum_retry_attempts,omitempty"`
 	MaximumEventAgeMS    int64  `json:"maximum_event_age_ms,omitempty"`
+}
+
+// Retries returns how often an event is retried after a handler error.
+func (f *FunctionDetails) Retries() int {
+	const byDefault = 2
+	return *cmp.Or(f.MaximumRetryAttempts, new(byDefault))
 }
 
 // FunctionEnvironment is the response of GET /functions/{account}/{name}/environment.

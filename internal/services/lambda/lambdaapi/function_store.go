@@ -69,7 +69,7 @@ func bindAdvice(r *awsapi.Request, name string) string {
 	if r.Caller.Account != r.Settings.Account {
 		entry = r.Caller.Account + "/" + entry
 	}
-	return "Holdfast runs no code, and has no URL to call. An operator must first run: holdfast function bind " + entry + " URL"
+	return fmt.Sprintf("Holdfast runs no code, and has no URL to call. An operator must first run: holdfast function bind %s URL", entry)
 }
 
 // readFunctions is a linearizable read of all functions. The request must be authorized for the resource.
