@@ -2,6 +2,8 @@ package console_test
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -121,4 +123,17 @@ func TestTargetFormsBindAndKeepARole(t *testing.T) {
 	edit = s.click(shown, "Edit").want(200, `name="original.RoleArn" value="timer"`)
 	s.submit(edit, "Description", "d").want(200, "Schedule updated", ">timer</a>")
 	s.submit(edit, "RoleArn", "").want(200, ">placeholder<")
+}
+
+func TestFunctionPageShowsAFailedInvocationByARule(t *testing.T) {
+	s := newSiteWith(t, services.All())
+	handler := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "out of stock", http.StatusInternalServerError)
+	}))
+	defer handler.Close()
+	s.apply(raftfsm.SetSetting{Name: "lambda", Value: "ship=" + handler.URL})
+	s.ordersRule(`{"Id":"a","Arn":"arn:aws:lambda:us-east-1:` + ownAccount + `:function:ship"}`)
+	s.submit(s.get("/bus/send"+defaultBusQuery), "source", "shop", "type", "order").want(200)
+	s.awaitText("/functions/"+ownAccount+"/ship", "last_failure")
+	s.get("/function?name=ship").want(200, "status 500: out of stock", "rule/orders")
 }
