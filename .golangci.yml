@@ -47,6 +47,7 @@ linters:
             - errors
             - fmt
             - holdfast.internal/internal/pure/arns
+            - holdfast.internal/internal/pure/binding
             - holdfast.internal/internal/pure/jsonscan
             - holdfast.internal/internal/pure/rolespec
             - holdfast.internal/internal/pure/semantics
@@ -167,7 +168,7 @@ linters:
       key-naming-case: snake
   exclusions:
     rules:
-      - {linters: [forbidigo], text: TopicARN, source: "TopicARN: "} # the field of that name
+      - {linters: [forbidigo], text: TopicARN, source: "TopicARN(:| =) "} # the field of that name
       - {linters: [revive], text: QueueDefault should be of the form} # a comma after the name
       - {linters: [revive], path: ^sqs/, text: "var-naming: .*Ids"} # AWS spells it so
       - {linters: [unparam], path: "^(s[qn]s|iam)/", text: '\)\.apply - result'} # the signature is that of Command

@@ -57,13 +57,16 @@ func (a actor) tryAssume(pairs ...string) response {
 func (a actor) assume(pairs ...string) actor {
 	a.w.t.Helper()
 	var issued struct {
-		Credentials struct{ AccessKeyId, SecretAccessKey, SessionToken string } `xml:"AssumeRoleResult>Credentials"`
+		Credentials struct {
+			AccessKeyID                   string `xml:"AccessKeyId"`
+			SecretAccessKey, SessionToken string
+		} `xml:"AssumeRoleResult>Credentials"`
 	}
 	if err := xml.Unmarshal([]byte(a.tryAssume(pairs...).expect(a.w.t, 200).body), &issued); err != nil {
 		a.w.t.Fatal(err)
 	}
 	c := issued.Credentials
-	return actor{w: a.w, key: sigv4.Credentials{ID: c.AccessKeyId, Secret: c.SecretAccessKey}, token: c.SessionToken}
+	return actor{w: a.w, key: sigv4.Credentials{ID: c.AccessKeyID, Secret: c.SecretAccessKey}, token: c.SessionToken}
 }
 
 func TestSessionActsAsItsRole(t *testing.T) {

@@ -2,7 +2,6 @@ package iam
 
 import (
 	"cmp"
-	"strings"
 )
 
 // PoliciesOfRole is like PoliciesOf, for a role.
@@ -42,13 +41,6 @@ func (c PutRolePolicy) apply(d *draft) *Error {
 	}
 	r.Inline = table[*Policy](r.Inline).put(&Policy{Name: c.Policy, Document: c.Document})
 	return checkRoleInlineTotal(r.Name, r.Inline...)
-}
-
-// mayLockOut reports whether the policy could be a Deny that is written to stop a role's sessions. Those are short.
-// In a valid policy, only a statement can have the member Effect.
-func (c PutRolePolicy) mayLockOut() bool {
-	compact := strings.NewReplacer(" ", "", "\t", "", "\r", "", "\n", "", "{", ",")
-	return len(c.Document) <= maxInlineSize && strings.Contains(compact.Replace(c.Document), `,"Effect":"Deny"`)
 }
 
 // CheckRoleInlineSize is like CheckInlineSize, for a role.

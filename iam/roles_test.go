@@ -88,16 +88,25 @@ func TestTheFirstSessionKeyStaysUntilItIsRevoked(t *testing.T) {
 	}
 }
 
-func TestInlinePoliciesOfRolesAreGrowthExceptForAShortDeny(t *testing.T) {
+func TestEnlargingARoleIsThrottledButLockingItOutIsNot(t *testing.T) {
 	const deny = `{"Statement":{"Effect":"Deny","Action":"*","Resource":"*"}}`
-	for document, want := range map[string]string{
-		deny: "", deny + strings.Repeat(" ", 2_048): own, strings.Replace(deny, "Deny", "Allow", 1): own,
-		strings.Replace(deny, `"Effect":`, "\"Sid\": \"s\",\n\t\"Effect\" : ", 1): "",
-		strings.Replace(deny, `"Effect":`, `"Effect":"Allow","Sid":`, 1):          own,
+	for _, c := range []struct {
+		change Change
+		want   string
+	}{
+		{PutRolePolicy{own, "app", "p", deny}, own},
+		{UpdateRole{Account: own, Role: "app", Trust: new(deny)}, own},
+		{UpdateRole{Account: own, Role: "app", Description: new("d")}, own},
+		{TagRole{own, "app", []Tag{{"a", "b"}}, nil}, own},
+		{TagUser{own, "ann", []Tag{{"a", "b"}}, nil}, own},
+		{TagRole{own, "app", nil, []string{"a"}}, ""},
+		{AttachRolePolicy{own, "app", "AWSDenyAll"}, ""},
+		{RevokeSessions{own, "app"}, ""},
+		{AddSessionKey{Account: own, Role: "app"}, ""},
 	} {
-		changes := []Change{DeleteRolePolicy{own, "app", "p"}, DetachRolePolicy{own, "app", "m"}, PutRolePolicy{own, "app", "p", document}}
-		if u := (Update{Changes: changes}); u.Defines() != want || u.Grows() != (want != "") {
-			t.Errorf("%.80q: got %q and %t, want %q", document, u.Defines(), u.Grows(), want)
+		u := Update{Changes: []Change{DeleteRolePolicy{own, "app", "p"}, DetachRolePolicy{own, "app", "m"}, c.change}}
+		if u.Defines() != c.want || u.Grows() != (c.want != "") {
+			t.Errorf("%T: got %q and %t, want %q", c.change, u.Defines(), u.Grows(), c.want)
 		}
 	}
 }

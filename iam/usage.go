@@ -58,31 +58,57 @@ func tagsMemory(tags []Tag) (n int) {
 	return n
 }
 
-// Defines returns the account of the first user, role, managed policy, inline policy of a role or OIDC provider that u
-// creates. It returns "" if u creates none, or if u.Grows is false.
+// Defines returns the first account whose definitions u enlarges. It returns "" if there is none, or if u.Grows is false.
 func (u Update) Defines() string {
 	if !u.Grows() {
 		return ""
 	}
 	for _, c := range u.Changes {
-		switch c := c.(type) { // other changes add little to an existing user, role or policy
-		case CreateUser:
-			return c.Account
-		case CreateRole:
-			return c.Account
-		case PutRolePolicy:
-			return c.Account
-		case CreatePolicy:
-			return c.Account
-		case CreateOIDCProvider:
-			return c.Account
+		if account := enlarged(c); account != "" {
+			return account
 		}
 	}
 	return ""
 }
 
+// enlarged returns the account whose definitions a change can enlarge by much, or "".
+//
+// A Deny is a common way to lock a user out, so changes to the policies of users are exempt. A role can be locked out
+// by attaching AWSDenyAll or revoking its sessions, neither of which adds anything.
+func enlarged(c Change) string {
+	var account string
+	adds := true
+	switch c := c.(type) {
+	case CreateUser:
+		account = c.Account
+	case CreateRole:
+		account = c.Account
+	case CreatePolicy:
+		account = c.Account
+	case CreateOIDCProvider:
+		account = c.Account
+	case PutRolePolicy:
+		account = c.Account
+	case UpdateRole:
+		account, adds = c.Account, c.Trust != nil || c.Description != nil
+	case TagUser:
+		account, adds = c.Account, len(c.Set) > 0
+	case TagRole:
+		account, adds = c.Account, len(c.Set) > 0
+	case TagPolicy:
+		account, adds = c.Account, len(c.Set) > 0
+	case UpdateOIDCProvider: // replacing keys revokes the old ones, and consumers need the new ones
+		account, adds = c.Account, len(c.SetTags) > 0 || c.AddClientID != ""
+	}
+	if !adds {
+		return ""
+	}
+	return account
+}
+
 // Grows reports whether an update should wait under backpressure, which is the case if it adds to the state and revokes
 // nothing but a role's policies. Updates are atomic, so one that replaces a key (an add and a delete) is exempt as a whole.
+// A session key is not growth, because consumers need credentials to end the backpressure.
 func (u Update) Grows() bool {
 	adds := false
 	for _, c := range u.Changes {
@@ -90,25 +116,14 @@ func (u Update) Grows() bool {
 		case DeleteAccount, DeleteUser, DeleteKey, DeleteToken, DeletePolicy, DeleteUserPolicy, DetachPolicy,
 			DeleteRole, RevokeSessions, DeleteOIDCProvider:
 			return false
-		case PutUserPolicy, AttachPolicy, AttachRolePolicy: // not growth: a Deny policy is a common way to lock someone out
-		case DeleteRolePolicy, DetachRolePolicy: // these exempt nothing else, or a large policy could replace a small one
-		case PutRolePolicy:
-			adds = adds || !c.mayLockOut()
-		case AddSessionKey: // not growth: consumers need credentials to end the backpressure
 		case SetKeyActive:
 			if !c.Active {
 				return false
 			}
-		case CreateAccount, CreateUser, CreateRole, AddKey, AddToken, CreatePolicy, CreateOIDCProvider:
+		case CreateAccount, AddKey, AddToken:
 			adds = true
-		case TagUser:
-			adds = adds || len(c.Set) > 0
-		case TagRole:
-			adds = adds || len(c.Set) > 0
-		case UpdateOIDCProvider: // replacing keys is not growth: it revokes the old ones, and consumers need the new ones
-			adds = adds || len(c.SetTags) > 0 || c.AddClientID != ""
-		case TagPolicy:
-			adds = adds || len(c.Set) > 0
+		default:
+			adds = adds || enlarged(c) != ""
 		}
 	}
 	return adds

@@ -47,6 +47,9 @@ func ParseTrust(text string) (*Document, error) {
 			return nil, fmt.Errorf("statement %d: %w", i+1, err)
 		}
 	}
+	if key := d.unsupportedClaim(); key != "" {
+		return nil, malformed("Holdfast does not support the condition key %.100q; of a token's claims, it has only sub and aud", key)
+	}
 	if d.hasPrincipalPattern() {
 		return nil, malformed("a principal has a wildcard; use * with a condition on aws:PrincipalArn")
 	}

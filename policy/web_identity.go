@@ -65,6 +65,29 @@ func isClaim(key, provider, claim string) bool {
 	return unicode15.EqualFold(key, name+":"+claim) || unicode15.EqualFold(key, name+"/:"+claim)
 }
 
+// unsupportedClaim returns a condition key that names another claim than sub or aud of one of the document's providers,
+// or "". That key would always be absent, so a Deny that depends on it would admit every token.
+func (d *Document) unsupportedClaim() string {
+	var providers, keys []string
+	for _, s := range d.Statements {
+		for _, p := range s.Principals {
+			if p.Kind == Federated {
+				providers = append(providers, p.Name)
+			}
+		}
+		for _, c := range s.Conditions {
+			keys = append(keys, c.Key)
+		}
+	}
+	for _, key := range keys {
+		claim := key[strings.LastIndexByte(key, ':')+1:]
+		if !isClaimKey(key) && slices.ContainsFunc(providers, func(provider string) bool { return isClaim(key, provider, claim) }) {
+			return key
+		}
+	}
+	return ""
+}
+
 // misplacedClaims warns about PROVIDER:sub and PROVIDER:aud in a statement that cannot be about a token. Sessions lack
 // these keys, because any account can store its own keys for any issuer, and so sign any subject.
 func (*Document) misplacedClaims(s *Statement) (found []string) {

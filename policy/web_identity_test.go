@@ -77,3 +77,13 @@ func TestTrustPolicyThatAdmitsNoTokenIsReported(t *testing.T) {
 		}
 	}
 }
+
+func TestTrustPolicyOnAnUnsupportedClaimIsRejected(t *testing.T) {
+	for key, rejected := range map[string]bool{"ci.test:environment": true, "CI.test/:amr": true, "ci.test:aud": false, "aws:SourceIp": false} {
+		_, err := ParseTrust(`{"Statement":[{"Effect":"Allow","Action":"sts:*","Principal":{"Federated":"arn:aws:iam::111111111111:oidc-provider/ci.test"}},` +
+			`{"Effect":"Deny","Action":"sts:*","Principal":"*","Condition":{"StringEquals":{"` + key + `":"dev"}}}]}`)
+		if (err != nil) != rejected || rejected && !strings.Contains(err.Error(), key) {
+			t.Errorf("%s: got %v", key, err)
+		}
+	}
+}

@@ -39,8 +39,6 @@ type functionSettings struct {
 }
 
 // functionConfiguration is the body of UpdateFunctionConfiguration.
-//
-//nolint:revive // the keys in the file and in the API
 type functionConfiguration struct {
 	Role             string
 	Timeout          *int `json:",omitzero"`
@@ -77,8 +75,6 @@ func (f *function) resolve(scope arns.Scope, account string) functionSettings {
 }
 
 // permission has the members of AddPermission that a file can declare.
-//
-//nolint:revive // the keys in the file and in the API
 type permission struct {
 	Principal                string
 	SourceArn, SourceAccount string `json:",omitzero"`

@@ -37,7 +37,7 @@ func logGroupWorkload() workload {
 // expectLogs calls an action of CloudWatch Logs, and matches the response or the error against a pattern.
 func (n *denyNode) expectLogs(action, in, want string) string {
 	n.T.Helper()
-	config := n.Broker.SDKConfig(n.as)
+	config := n.SDKConfig(n.as)
 	r, err := http.NewRequestWithContext(n.T.Context(), http.MethodPost, *config.BaseEndpoint, strings.NewReader(in))
 	n.Must(nil, err)
 	r.Header = http.Header{"Content-Type": {"application/x-amz-json-1.1"}, "X-Amz-Target": {"Logs_20140328." + action}}

@@ -55,7 +55,8 @@ func TestDetachingARolesPolicyDuringAFailoverDeadLettersLaterEvents(t *testing.T
 	c.createQueue("dead", nil)
 	queue := c.createQueue("orders", nil)
 	members[leader].apply(iam.Update{Changes: []iam.Change{
-		createSender, iam.CreatePolicy{Account: account, Policy: "send", Document: policyOf(admintest.Statement("Allow", "sqs:SendMessage", queue))},
+		createSender,
+		iam.CreatePolicy{Account: account, Policy: "send", Document: policyOf(admintest.Statement("Allow", "sqs:SendMessage", queue))},
 		iam.AttachRolePolicy{Account: account, Role: "sender", Policy: "send"},
 	}})
 	c.putRule("r", queue, eventtypes.Target{RoleArn: new(senderRole)}) // on a follower, which may not have the role yet

@@ -49,12 +49,12 @@ type WebIdentity struct {
 func (w *WebIdentity) Retrieve(ctx context.Context) (aws.Credentials, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	now := time.Now()
+	now := clientTime()
 	if now.Before(w.expireAt) && (now.Before(w.renewAt) || now.Sub(w.triedAt) < renewalPause) {
 		return w.current, nil
 	}
 	next, err := w.obtain(ctx)
-	if w.triedAt, w.renewed = time.Now(), err == nil; w.renewed {
+	if w.triedAt, w.renewed = clientTime(), err == nil; w.renewed {
 		w.current, w.renewAt, w.expireAt = next, now.Add(sessionLife/2), now.Add(sessionLife)
 	} else if !now.Before(w.expireAt) {
 		return next, fmt.Errorf("assume the role in AWS_ROLE_ARN: %w", err)
@@ -116,7 +116,7 @@ func (w *WebIdentity) post(ctx context.Context, form url.Values, key *aws.Creden
 	}
 	request.Header.Set("Content-Type", formType)
 	if key != nil {
-		sigv4.Sign(request, []byte(body), sigv4.Credentials{ID: key.AccessKeyID, Secret: key.SecretAccessKey}, w.Region, "sts", time.Now())
+		sigv4.Sign(request, []byte(body), sigv4.Credentials{ID: key.AccessKeyID, Secret: key.SecretAccessKey}, w.Region, "sts", clientTime())
 	}
 	response, err := w.Client.Do(request)
 	if err != nil {
@@ -131,3 +131,5 @@ func (w *WebIdentity) post(ctx context.Context, form url.Values, key *aws.Creden
 		Response: &smithyhttp.Response{Response: response}, Err: &smithy.GenericAPIError{Code: code, Message: message},
 	}
 }
+
+func clientTime() time.Time { return time.Now() } //nolint:forbidigo // a client has no cluster time

@@ -3,6 +3,7 @@ package lambdaadmin
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"holdfast.internal/internal/cluster/invocation"
 	"holdfast.internal/internal/raftfsm/function"
@@ -23,14 +24,15 @@ func (s *service) failureDestinations(f *function.Function, now sqs.Time) (all [
 
 // destinationProblems returns at most one finding, about all of a function's destinations that would reject an event.
 func (s *service) destinationProblems(f *function.Function, facts *trouble.Facts) []trouble.Problem {
-	var text string
+	var causes strings.Builder
 	for _, d := range s.failureDestinations(f, facts.Now) {
 		if start := "Failed events cannot be sent to " + d.ARN + ", because "; d.Denial.Denied() && facts.AccessEnforced {
-			text += start + d.Denial.String() + " "
+			causes.WriteString(start + d.Denial.String() + " ")
 		} else if !d.Exists {
-			text += start + "it does not exist. Create it again, or change the function. "
+			causes.WriteString(start + "it does not exist. Create it again, or change the function. ")
 		}
 	}
+	text := causes.String()
 	if text == "" {
 		return nil
 	}
