@@ -122,12 +122,17 @@ func isClaimKey(key string) bool {
 	return (strings.HasSuffix(key, ":sub") || strings.HasSuffix(key, ":aud")) && !strings.Contains(key, "tag/")
 }
 
-// foreignProviders warns about Federated principals outside the role's account, whose providers alone verify its tokens.
+// foreignProviders warns about Federated principals that are not providers of the role's account, which alone verify its
+// tokens.
 func (at Placement) foreignProviders(_ *Document, s *Statement) (found []string) {
 	own := at.Scope.Partition.IAM(at.Account, "oidc-provider/")
 	for _, p := range s.Principals {
-		if p.Kind == Federated && !strings.HasPrefix(p.Name, own) && !strings.ContainsAny(p.Name, "*?") {
+		switch name, isOwn := strings.CutPrefix(p.Name, own); {
+		case p.Kind != Federated || strings.ContainsAny(p.Name, "*?"):
+		case !isOwn:
 			found = append(found, "the Federated principal "+quote(p.Name)+" must begin with "+own)
+		case at.Identities != nil && at.Identities.OIDCProvider(at.Account, name) == nil:
+			found = append(found, "the account has no OIDC provider "+quote(name))
 		}
 	}
 	return found

@@ -3,6 +3,8 @@ package policy
 import (
 	"strings"
 	"testing"
+
+	"holdfast.internal/iam"
 )
 
 func TestWhichWebIdentitiesARoleAdmits(t *testing.T) {
@@ -85,5 +87,12 @@ func TestTrustPolicyOnAnUnsupportedClaimIsRejected(t *testing.T) {
 		if (err != nil) != rejected || rejected && !strings.Contains(err.Error(), key) {
 			t.Errorf("%s: got %v", key, err)
 		}
+	}
+}
+
+func TestTrustInAnUnregisteredProviderIsReported(t *testing.T) {
+	d, err := ParseTrust(`{"Statement":{"Effect":"Allow","Action":"sts:*","Principal":{"Federated":"arn:aws:iam::111111111111:oidc-provider/ci.test"}}}`)
+	if got := d.WarningsAt(Placement{Account: "111111111111", Identities: iam.New()}); err != nil || len(got) != 1 || !strings.Contains(got[0], "no OIDC provider") {
+		t.Errorf("got %q, %v", got, err)
 	}
 }
