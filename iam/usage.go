@@ -64,46 +64,41 @@ func (u Update) Defines() string {
 		return ""
 	}
 	for _, c := range u.Changes {
-		if account := enlarged(c); account != "" {
+		if account, adds := enlarges(c); adds {
 			return account
 		}
 	}
 	return ""
 }
 
-// enlarged returns the account whose definitions a change can enlarge by much, or "".
+// enlarges reports whether a change can add much to the definitions of an account, and which.
 //
 // A Deny is a common way to lock a user out, so changes to the policies of users are exempt. A role can be locked out
 // by attaching AWSDenyAll or revoking its sessions, neither of which adds anything.
-func enlarged(c Change) string {
-	var account string
-	adds := true
+func enlarges(c Change) (account string, adds bool) {
 	switch c := c.(type) {
 	case CreateUser:
-		account = c.Account
+		return c.Account, true
 	case CreateRole:
-		account = c.Account
+		return c.Account, true
 	case CreatePolicy:
-		account = c.Account
+		return c.Account, true
 	case CreateOIDCProvider:
-		account = c.Account
+		return c.Account, true
 	case PutRolePolicy:
-		account = c.Account
+		return c.Account, true
 	case UpdateRole:
-		account, adds = c.Account, c.Trust != nil || c.Description != nil
+		return c.Account, c.Trust != nil || c.Description != nil
 	case TagUser:
-		account, adds = c.Account, len(c.Set) > 0
+		return c.Account, len(c.Set) > 0
 	case TagRole:
-		account, adds = c.Account, len(c.Set) > 0
+		return c.Account, len(c.Set) > 0
 	case TagPolicy:
-		account, adds = c.Account, len(c.Set) > 0
+		return c.Account, len(c.Set) > 0
 	case UpdateOIDCProvider: // replacing keys revokes the old ones, and consumers need the new ones
-		account, adds = c.Account, len(c.SetTags) > 0 || c.AddClientID != ""
+		return c.Account, len(c.SetTags) > 0 || c.AddClientID != ""
 	}
-	if !adds {
-		return ""
-	}
-	return account
+	return "", false
 }
 
 // Grows reports whether an update should wait under backpressure, which is the case if it adds to the state and revokes
@@ -123,7 +118,8 @@ func (u Update) Grows() bool {
 		case CreateAccount, AddKey, AddToken:
 			adds = true
 		default:
-			adds = adds || enlarged(c) != ""
+			_, more := enlarges(c)
+			adds = adds || more
 		}
 	}
 	return adds

@@ -75,17 +75,34 @@ func (d *Document) unsupportedClaim() string {
 				providers = append(providers, p.Name)
 			}
 		}
-		for _, c := range s.Conditions {
-			keys = append(keys, c.Key)
-		}
+		keys = append(keys, s.keys()...)
 	}
 	for _, key := range keys {
-		claim := key[strings.LastIndexByte(key, ':')+1:]
-		if !isClaimKey(key) && slices.ContainsFunc(providers, func(provider string) bool { return isClaim(key, provider, claim) }) {
+		bare := strings.TrimPrefix(key, issuerScheme)
+		isSupported := func(provider string) bool { return isClaim(bare, provider, "sub") || isClaim(bare, provider, "aud") }
+		isOfProvider := func(provider string) bool {
+			_, name, _ := strings.Cut(unicode15.ToLower(strings.TrimSuffix(provider, "/")), ":oidc-provider/")
+			rest, ok := strings.CutPrefix(unicode15.ToLower(bare), name)
+			return ok && strings.HasPrefix(strings.TrimPrefix(rest, "/"), ":")
+		}
+		if slices.ContainsFunc(providers, isOfProvider) && !slices.ContainsFunc(providers, isSupported) {
 			return key
 		}
 	}
 	return ""
+}
+
+// keys returns the condition keys that the statement's conditions and variables name.
+func (s *Statement) keys() (keys []string) {
+	for _, c := range s.Conditions {
+		keys = append(keys, c.Key)
+	}
+	for _, text := range s.texts() {
+		for _, v := range variablesIn(text) {
+			keys = append(keys, v.key)
+		}
+	}
+	return keys
 }
 
 // misplacedClaims warns about PROVIDER:sub and PROVIDER:aud in a statement that cannot be about a token. Sessions lack
@@ -95,16 +112,7 @@ func (*Document) misplacedClaims(s *Statement) (found []string) {
 	if !aboutTokens && s.coversAction(&Request{Action: assumeRole}) && slices.ContainsFunc(s.Principals, func(p Principal) bool { return p.Kind == Federated }) {
 		return []string{"a Federated principal needs the action " + assumeRoleWithWebIdentity}
 	}
-	var keys []string
-	for _, c := range s.Conditions {
-		keys = append(keys, c.Key)
-	}
-	for _, text := range s.texts() {
-		for _, v := range variablesIn(text) {
-			keys = append(keys, v.key)
-		}
-	}
-	for _, key := range keys {
+	for _, key := range s.keys() {
 		switch {
 		case !isClaimKey(key):
 		case len(s.Resources) > 0 || !aboutTokens:

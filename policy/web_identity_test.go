@@ -81,7 +81,10 @@ func TestTrustPolicyThatAdmitsNoTokenIsReported(t *testing.T) {
 }
 
 func TestTrustPolicyOnAnUnsupportedClaimIsRejected(t *testing.T) {
-	for key, rejected := range map[string]bool{"ci.test:environment": true, "CI.test/:amr": true, "ci.test:aud": false, "aws:SourceIp": false} {
+	for key, rejected := range map[string]bool{
+		"ci.test:environment": true, "CI.test/:amr": true, "ci.test:custom:sub": true, "https://ci.test:environment": true,
+		"ci.test:aud": false, "https://ci.test:sub": false, "aws:SourceIp": false,
+	} {
 		_, err := ParseTrust(`{"Statement":[{"Effect":"Allow","Action":"sts:*","Principal":{"Federated":"arn:aws:iam::111111111111:oidc-provider/ci.test"}},` +
 			`{"Effect":"Deny","Action":"sts:*","Principal":"*","Condition":{"StringEquals":{"` + key + `":"dev"}}}]}`)
 		if (err != nil) != rejected || rejected && !strings.Contains(err.Error(), key) {

@@ -119,3 +119,18 @@ func TestIdentitiesNeedVersion3(t *testing.T) {
 		t.Errorf("got access %q, want it to stay open", s.Access)
 	}
 }
+
+func TestRewritingARolesPolicyIsGrowthOnlyIfItIsLarger(t *testing.T) {
+	m := newTestMachine(t)
+	identityLog(m)
+	for document, want := range map[string]bool{"{}": false, "{    }": true} {
+		for _, c := range []iam.Change{
+			iam.UpdateRole{Account: shopAccount, Role: "job", Trust: &document},
+			iam.PutRolePolicy{Account: shopAccount, Role: "job", Policy: "own", Document: document},
+		} {
+			if got := m.Describe(updateOf(c)); got.Grows != want || (got.Defines != "") != want {
+				t.Errorf("%T with %q: got %+v", c, document, got)
+			}
+		}
+	}
+}

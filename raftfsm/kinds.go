@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"holdfast.internal/iam"
 	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
@@ -167,12 +168,16 @@ func (r *Registry) CommandName(c Command) string {
 // already exists does not count, because many consumers do that at startup.
 func (m *Machine) Grows(c Command) bool { return m.Describe(c).Grows }
 
-// Describe returns a command's CommandInfo. A create counts as growth only if its resource does not exist yet.
+// Describe returns a command's CommandInfo. A create counts as growth only if its resource does not exist yet, and a
+// change of a role's policies only if it enlarges them.
 func (m *Machine) Describe(c Command) fsm.CommandInfo {
 	c, _ = Unguard(c)
 	info := m.services.describe(c).CommandInfo
 	if info.Creates && !m.Resource(KeyOf(info.Resource)).Exists {
 		info.Grows, info.Defines = true, info.Resource.Account
+	}
+	if u, ok := c.(iam.Update); ok && narrowsRoles(m.Identities(), u) {
+		info.Grows, info.Defines = false, ""
 	}
 	return info
 }

@@ -227,7 +227,10 @@ func forEachFlow(t *testing.T, test func(n *smallNode, c, other *tenant, f *flow
 			run(t, w.flow)
 		}
 		for name, f := range w.otherFlows {
-			t.Run(name, func(t *testing.T) { run(t, f) })
+			t.Run(name, func(t *testing.T) {
+				testenv.RequireAll(t)
+				run(t, f)
+			})
 		}
 	})
 }

@@ -56,15 +56,15 @@ func (a *Authorizer) Invoke(v raftfsm.View, now sqs.Time, from target.Invoker, f
 	}
 }
 
-// nearMiss returns a phrase that names a statement which allows the service only for other requests, or "". It omits the
-// statement's conditions, because those who read a denial may not be allowed to read the policy.
+// nearMiss returns a phrase if a statement allows the service only for other requests, or "". It quotes nothing of the
+// statement, because those who read a denial may not be allowed to read the policy.
 func nearMiss(d *policy.Document, service string) string {
 	if d == nil {
 		return ""
 	}
 	for _, s := range d.Statements {
-		if !s.Deny && s.Sid != "" && slices.ContainsFunc(s.Principals, func(p policy.Principal) bool { return p.Name == service }) {
-			return " for this source; its statement " + s.Sid + " does not match"
+		if !s.Deny && slices.ContainsFunc(s.Principals, func(p policy.Principal) bool { return p.Name == service }) {
+			return " for this source; it allows that service only for other requests"
 		}
 	}
 	return ""

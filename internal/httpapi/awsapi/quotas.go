@@ -1,6 +1,7 @@
 package awsapi
 
 import (
+	"maps"
 	"sync"
 	"time"
 )
@@ -49,12 +50,16 @@ func (r *Request) checkRateUnparsed(route Route) error {
 	return nil // the authentication failure is reported after parsing, as for any request
 }
 
+// minRatesSweep keeps a few buckets from being swept again and again.
+const minRatesSweep = 1024
+
 // rates has a token bucket for each key. A bucket holds the tokens that accrue in one second plus burst.
 type rates struct {
 	burst time.Duration
 
 	mu     sync.Mutex
 	fullAt map[string]time.Time // when the bucket will be full again
+	kept   int                  // size of fullAt after the full buckets were last dropped
 }
 
 func (b *rates) take(account string, perSecond int, now time.Time) bool {
@@ -68,6 +73,10 @@ func (b *rates) take(account string, perSecond int, now time.Time) bool {
 		b.fullAt = map[string]time.Time{}
 	}
 	b.fullAt[account] = now.Add(owed)
+	if len(b.fullAt) > 2*b.kept+minRatesSweep { // a missing bucket is a full one
+		maps.DeleteFunc(b.fullAt, func(_ string, at time.Time) bool { return at.Before(now) })
+		b.kept = len(b.fullAt)
+	}
 	return true
 }
 
