@@ -70,6 +70,9 @@ func narrowsRoles(s *iam.State, u iam.Update) bool {
 		return false
 	}
 	next, _, err := s.Apply(iam.Moment{Version: StateVersion}, u) // leaves s unchanged
+	if err != nil {
+		return false
+	}
 	before, after := s.Usage(), next.Usage()
-	return err == nil && after.Total().Sum().Memory <= before.Total().Sum().Memory
+	return after.Total().Sum().Memory <= before.Total().Sum().Memory
 }

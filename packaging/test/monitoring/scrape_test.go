@@ -18,7 +18,7 @@ import (
 )
 
 // busyNode is a script that starts a node with every feature that the alert rules watch. It creates a dead-lettered
-// message, and a topic, a rule and a schedule whose target queue is missing.
+// message, a held function, and a topic, a rule and a schedule whose target queue is missing.
 const busyNode = `holdfast cert ca; holdfast cert node n1; mkdir backups
 export HOLDFAST_ROOT_ACCESS_KEY=$(holdfast key generate --secret-file root.secret) HOLDFAST_ROOT_SECRET_KEY_FILE=root.secret
 holdfast serve --insecure --admin-auth always --backup-every 1h --backup-dir backups --audit-log audit.log \
@@ -28,7 +28,10 @@ queue=arn:aws:sqs:us-east-1:000000000000 topic=arn:aws:sns:us-east-1:00000000000
 ask sqs 'CreateQueue&QueueName=dead'
 ask sqs 'CreateQueue&QueueName=orders&Attribute.1.Name=RedrivePolicy&Attribute.1.Value={"maxReceiveCount":1,"deadLetterTargetArn":"'$queue':dead"}'
 ask sns 'CreateTopic&Name=events'
-AWS_ACCESS_KEY_ID=$HOLDFAST_ROOT_ACCESS_KEY AWS_SECRET_ACCESS_KEY=$(cat root.secret) holdfast account set 000000000000 --max-messages 100
+root() { AWS_ACCESS_KEY_ID=$HOLDFAST_ROOT_ACCESS_KEY AWS_SECRET_ACCESS_KEY=$(cat root.secret) holdfast "$@"; }
+root account set 000000000000 --max-messages 100
+root function bind held http://127.0.0.1:1
+echo 'functions: {held: {ReservedConcurrentExecutions: 0}}' | root apply -
 for name in orders gone; do ask sns "Subscribe&TopicArn=$topic&Protocol=sqs&Endpoint=$queue:$name"; done
 post() { curl -sS --fail-with-body --aws-sigv4 "aws:amz:us-east-1:$1" --user any:any "http://127.0.0.1:4566/$2" -d "$3" "${@:4}"; }
 events() { post events '' "$2" -H "X-Amz-Target: AWSEvents.$1" -H 'Content-Type: application/x-amz-json-1.1'; }
