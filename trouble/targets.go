@@ -2,7 +2,7 @@ package trouble
 
 import (
 	"fmt"
-	"path"
+	"strings"
 
 	"holdfast.internal/internal/pure/semantics"
 	"holdfast.internal/internal/pure/target"
@@ -108,7 +108,7 @@ func (*Report) describeAccessDenied(sh shell, _ sns.TopicKey, t *targetfacts.Tar
 	if d := target.ParseDestination(t.DeniedARN); d.Kind == target.Function {
 		result, command = "wait, and fail at their maximum age", sh.on("function", "show", d.Name)
 		if t.RoleARN != "" {
-			command = sh.on("role", "show", path.Base(t.RoleARN))
+			command = sh.on("role", "show", t.RoleARN[strings.LastIndexByte(t.RoleARN, '/')+1:])
 		}
 	}
 	return fmt.Sprintf("Deliveries to %s %s, because %s", t.DeniedARN, result, t.AccessDenial), command

@@ -13,7 +13,7 @@ func TestTopicRoutesSayWhyAFunctionIsNotInvoked(t *testing.T) {
 	runDenyNode(t, "permission for another source", raftfsm.StateVersion, func(n *denyNode) {
 		const topic, why = "/topics/" + account + "/source", `"[^"]*does not allow sns.amazonaws.com for this source; it allows that service only for other requests`
 		put := putThrowingFunction(0, "", function.EventInvoke{})
-		put.Function.Policy = `{"Statement":{"Sid":"s","Effect":"Allow","Action":"lambda:InvokeFunction","Resource":"` + throwingFunction +
+		put.Policy = `{"Statement":{"Sid":"s","Effect":"Allow","Action":"lambda:InvokeFunction","Resource":"` + throwingFunction +
 			`","Principal":{"Service":"sns.amazonaws.com"},"Condition":{"ArnLike":{"AWS:SourceArn":"` + guardedTopic + `"}}}}`
 		n.subscribeThrowing(sourceTopic, "")
 		n.commit(failureRole())
