@@ -62,7 +62,8 @@ class WebIdentity(unittest.TestCase):
         """Calls SQS with only the environment of a pod whose token has the changed claims."""
         now = int(time.time())
         claims = {"iss": f"https://{PROVIDER}", "sub": SUBJECT, "aud": ["sts.amazonaws.com"], "exp": now + 600}
-        signed = ".".join(encode(json.dumps(part).encode()) for part in ({"alg": "RS256", "kid": "k1"}, claims | changes))
+        header = {"alg": "RS256", "kid": "k1"}
+        signed = ".".join(encode(json.dumps(part).encode()) for part in (header, claims | changes))
         token = self.folder / "token"
         token.write_text(signed + "." + encode(openssl("dgst", "-sha256", "-sign", self.key, stdin=signed.encode())))
         pod = {"AWS_ROLE_ARN": self.role, "AWS_WEB_IDENTITY_TOKEN_FILE": str(token), "AWS_ENDPOINT_URL_STS": ENDPOINT}
