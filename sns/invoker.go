@@ -22,11 +22,9 @@ func (s *State) Invoker(scope arns.Scope, key SubscriptionKey) (target.Invoker, 
 	case sub == nil || sub.protocol != Lambda:
 		return target.Invoker{}, false
 	case sub.target() != nil:
-		g := sub.grant()
-		return target.Invoker{Account: t.key.Account, SourceARN: sub.sourceARN(), RoleARN: g.roleARN, NeedsAllow: g.checkPolicy, Predates: !g.honorsDeny}, true
+		a := sub.authorization()
+		return target.Invoker{Account: t.key.Account, SourceARN: sub.sourceARN(), RoleARN: a.roleARN, NeedsAllow: a.checkPolicy, Predates: !a.honorsDeny}, true
 	default:
-		return target.Invoker{
-			Account: cmp.Or(sub.owner, t.key.Account), SourceARN: scope.Topic(t.key), NeedsAllow: true, Predates: !sub.needsAllow, Subscription: true,
-		}, true
+		return target.Invoker{Account: cmp.Or(sub.owner, t.key.Account), SourceARN: scope.Topic(t.key), NeedsAllow: true, Predates: !sub.needsAllow}, true
 	}
 }

@@ -17,11 +17,11 @@ type targetState struct {
 	// dead letters. It takes no part in fan-outs.
 	transient    bool
 	deadLettered bool  // the transient target has dead letters, so it is kept for a redrive
-	former       grant // what the target had with its former function; see callsFormerFunction
+	former       authorization // what the target had with its former function; see callsFormerFunction
 }
 
-// grant holds the fields of a target that decide whether it may invoke a function.
-type grant struct {
+// authorization holds the fields of a target that decide whether it may invoke a function.
+type authorization struct {
 	roleARN                 string
 	checkPolicy, honorsDeny bool
 }
@@ -38,15 +38,15 @@ func (s *subscription) target() *targetState {
 // before an update.
 func (s *subscription) callsFormerFunction() bool { return s.endpoint != s.target().ARN }
 
-// grant returns what authorizes a target's pending deliveries. Those to a former function keep what they had, because
+// authorization returns what authorizes a target's pending deliveries. Those to a former function keep what they had, because
 // the update was not authorized for that function.
-func (s *subscription) grant() grant {
+func (s *subscription) authorization() authorization {
 	t := s.target()
 	if s.callsFormerFunction() {
 		return t.former
 	}
 	// CheckPolicy has no effect on a function without HonorsDeny, and older snapshots could not keep it.
-	return grant{t.RoleARN, t.CheckPolicy && t.HonorsDeny, t.HonorsDeny}
+	return authorization{t.RoleARN, t.CheckPolicy && t.HonorsDeny, t.HonorsDeny}
 }
 
 func byID(a, b *subscription) int { return slices.Compare(a.id[:], b.id[:]) }
@@ -84,13 +84,13 @@ func (s *State) keepTarget(t *topic, sub *subscription) {
 // updateTarget replaces a target's subscription. If the destination changes from a function to another kind, existing
 // pending deliveries still go to that function.
 func (s *State) updateTarget(t *topic, sub *subscription, state targetState) *subscription {
-	state.former = grant{}
+	state.former = authorization{}
 	changed := newTarget(state)
 	changed.number = sub.number
 	if o := t.outbox(sub.id); o != nil && sub.protocol == Lambda && changed.protocol != Lambda {
 		if o.jobs.Len() > 0 {
 			changed.protocol, changed.endpoint = Lambda, sub.endpoint
-			changed.target().former = sub.grant()
+			changed.target().former = sub.authorization()
 		} else {
 			o.paused, o.health = false, Health{}
 		}
@@ -222,7 +222,7 @@ func (w *topicWalk) target(sub *subscription) *subscription {
 	number = fields.UpTo(f, number, maxNumber)
 	formerFunction = f.Text(formerFunction)
 	if formerFunction != "" && f.Since(binding.Version) {
-		state.former = grant{f.Text(state.former.roleARN), f.Bool(state.former.checkPolicy), f.Bool(state.former.honorsDeny)}
+		state.former = authorization{f.Text(state.former.roleARN), f.Bool(state.former.checkPolicy), f.Bool(state.former.honorsDeny)}
 	}
 	if !f.Reading {
 		return sub

@@ -11,6 +11,7 @@ import (
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
+	"holdfast.internal/delivery"
 	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/raftfsm/function"
@@ -331,6 +332,11 @@ func TestOldRuleOfATenantDoesNotReachTheOperatorsFunction(t *testing.T) {
 		n.set("lambda", "guarded=http://127.0.0.1/operator,*=http://127.0.0.1/{account}/{name}")
 		own := function.Key{Account: otherAccount, Name: "guarded"}
 		n.commit(lambda.PutFunction{Function: function.Function{Key: own, Timeout: time.Second}})
+		_, err := c.events.EnableRule(n.T.Context(), &eventbridge.EnableRuleInput{Name: new("r")})
+		n.expectRejected(err, "PutTargets")
+		n.Must(c.events.PutTargets(n.T.Context(), &eventbridge.PutTargetsInput{
+			Rule: new("r"), Targets: []eventtypes.Target{{Id: new("t"), Arn: new(tenantFunction), RoleArn: new(placeholderRole)}},
+		}))
 		n.Must(c.events.EnableRule(n.T.Context(), &eventbridge.EnableRuleInput{Name: new("r")}))
 		c.putEvent("{}")
 		n.expectCalls(1)
@@ -340,7 +346,22 @@ func TestOldRuleOfATenantDoesNotReachTheOperatorsFunction(t *testing.T) {
 	})
 }
 
-func TestUpgradeCountsThePendingInvocationsOfADisabledRuleAsLost(t *testing.T) {
+func TestEnforcingDisablesATenantsOldRuleWhoseFunctionHasAURL(t *testing.T) {
+	runDenyNode(t, "", 5, func(n *denyNode) {
+		n.set("access", "open")
+		n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
+		c := &ruleClient{t: n.T, account: otherAccount, events: eventbridge.NewFromConfig(n.SDKConfig(httpapi.Principal{Account: otherAccount}))}
+		c.putRuleOn("default", "r", eventtypes.Target{Arn: new(tenantFunction)})
+		n.upgrade()
+		n.set("lambda", "guarded=http://127.0.0.1/operator,"+otherAccount+"/guarded=http://127.0.0.1/own")
+		n.set("access", "enforce")
+		n.set("lambda", "guarded=http://127.0.0.1/operator")
+		c.putEvent("{}")
+		n.expectCalls(0)
+	})
+}
+
+func TestUpgradeKeepsThePendingInvocationsOfADisabledRule(t *testing.T) {
 	runDenyNode(t, "", 5, func(n *denyNode) {
 		n.set("access", "open")
 		n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
@@ -351,12 +372,10 @@ func TestUpgradeCountsThePendingInvocationsOfADisabledRuleAsLost(t *testing.T) {
 		c.putEvent("{}")
 		n.set("access", "enforce")
 		n.upgrade()
+		time.Sleep(settleTime)
+		n.handler.respond(delivery.Result{Class: delivery.Delivered})
 		time.Sleep(time.Minute)
-		n.machine.View(func(v raftfsm.View) {
-			if pending, lost := v.Topics().JobCount(), v.DropTotals().Lost(); pending != 0 || lost != 1 {
-				n.T.Errorf("got %d pending and %d lost, want 0 and 1", pending, lost)
-			}
-		})
+		n.expectAccounted(1, 0, 0)
 	})
 }
 

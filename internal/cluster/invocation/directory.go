@@ -69,7 +69,8 @@ func (f *Function) Shared() bool { return !f.Created && !strings.Contains(f.Entr
 func (f *Function) Foreign() bool { return f.foreign && !f.Shared() }
 
 // Find returns the function that from invokes by an ARN. While access is enforced, that is another account's only for
-// a subscription that predates functions, or before the state version has them.
+// a subscription or target that predates functions, which earlier releases did not stop. The rule or schedule of such a
+// target is disabled, so it has only its pending deliveries left.
 func (d *Directory) Find(from target.Invoker, arn string) Function {
 	a, _ := arns.Parse(arn)
 	_, name, _ := strings.Cut(arn, ":function:")
@@ -80,17 +81,11 @@ func (d *Directory) Find(from target.Invoker, arn string) Function {
 	functions := parse(delivery.Rules(d.Settings.Delivery))
 	f.Candidates = [2]function.Key{f.Key(), {Account: d.Settings.Account, Name: f.Key().Name}}
 	f.Definition = d.Created.Find(f.Candidates[0])
-	isMapping := from.SourceARN == ""
-	if f.Definition == nil && from.Predates && (from.Subscription || d.Settings.Version < function.Version) {
-		// Earlier releases did not stop these when access was enforced. A target loses the exemption, because its rule
-		// or schedule can now be enabled again.
-		f.Isolated = false
-	}
-	if f.Definition == nil && !f.Isolated && !isMapping {
+	if isMapping := from.SourceARN == ""; f.Definition == nil && !isMapping && (from.Predates || !f.Isolated) {
 		// An entry without an account is the cluster's function, whose definition applies however it is reached.
+		f.Isolated = false
 		_, f.Entry = functions.Resolve(f.Callee)
-		own := d.Created.Find(f.Candidates[1])
-		if own != nil && f.Shared() && (f.HasURL() || a.Account == own.Account) {
+		if own := d.Created.Find(f.Candidates[1]); own != nil && f.Shared() && (f.HasURL() || a.Account == own.Account) {
 			f.Account, f.Definition = own.Account, own
 		}
 	}

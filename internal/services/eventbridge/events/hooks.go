@@ -14,10 +14,11 @@ var _ fsm.Enforcer = (*State)(nil)
 func (t Target) IsFunction() bool { return target.ParseDestination(t.ARN).Kind == target.Function }
 
 // Unauthorized implements fsm.Enforcer. While access is enforced, an account may invoke only its own functions.
+// A target that predates functions is not confined to those; see invocation.Directory.Find.
 func (s *State) Unauthorized(ownAccount string, hasURL func(account, function string) bool) (ids []fsm.ResourceID) {
 	for r := range s.rules.All {
 		lacksURL := func(t Target) bool {
-			return t.IsFunction() && !hasURL(r.Bus.Account, target.ParseDestination(t.ARN).Name)
+			return t.IsFunction() && (!t.HonorsDeny || !hasURL(r.Bus.Account, target.ParseDestination(t.ARN).Name))
 		}
 		if r.Bus.Account != ownAccount && r.Enabled() && slices.ContainsFunc(r.Targets, lacksURL) {
 			ids = append(ids, r.ResourceID())

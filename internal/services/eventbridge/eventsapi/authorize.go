@@ -2,7 +2,6 @@ package eventsapi
 
 import (
 	"errors"
-	"slices"
 
 	"holdfast.internal/internal/httpapi/awsapi"
 	"holdfast.internal/internal/services/eventbridge/events"
@@ -66,8 +65,8 @@ func mayEnableRule(r *awsapi.Request, action string) error {
 	return checkFunctionTargets(r)
 }
 
-// checkFunctionTargets prevents accounts other than the cluster's own from enabling a rule with a function target,
-// which could have been added before access control was enforced.
+// checkFunctionTargets prevents accounts other than the cluster's own from enabling a rule with a target that is not
+// their own function, which could have been added before access control was enforced.
 func checkFunctionTargets(r *awsapi.Request) error {
 	s, err := inputOf(r).subject()
 	if err != nil || r.Caller.Account == r.Settings.Account {
@@ -80,9 +79,17 @@ func checkFunctionTargets(r *awsapi.Request) error {
 	if err != nil {
 		return err
 	}
-	targets := found.Result.(events.Rule).Targets
-	if i := slices.IndexFunc(targets, events.Target.IsFunction); i >= 0 {
-		return targetapi.Authorize(r, targets[i].Spec, forwardedEvent)
+	for _, t := range found.Result.(events.Rule).Targets {
+		if !t.IsFunction() {
+			continue
+		}
+		if err := targetapi.Authorize(r, t.Spec, forwardedEvent); err != nil {
+			return err
+		}
+		if !t.HonorsDeny { // it would reach the cluster's function of that name once the account had none
+			return awsapi.AccessDenied.With("The function target " + t.ID + " was written before functions belonged to accounts. " +
+				"Write it again with PutTargets, and then enable the rule.")
+		}
 	}
 	return nil
 }

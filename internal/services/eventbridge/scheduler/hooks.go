@@ -67,11 +67,12 @@ func (s *State) setPaused(paused bool, schedules []*schedule) {
 }
 
 // Unauthorized implements fsm.Enforcer. While access is enforced, an account may invoke only its own functions.
+// A target that predates functions is not confined to those; see invocation.Directory.Find.
 func (s *State) Unauthorized(ownAccount string, hasURL func(account, function string) bool) []fsm.ResourceID {
 	return resourceIDs(s.selectSchedules(
 		func(g *group) bool { return g.enabledFunctions > 0 && g.Account != ownAccount },
 		func(sc *schedule) bool {
-			return sc.function && sc.enabled && !hasURL(sc.group.Account, target.ParseDestination(sc.decodeConfig().Target.ARN).Name)
+			return sc.function && sc.enabled && (!sc.honorsDeny || !hasURL(sc.group.Account, target.ParseDestination(sc.decodeConfig().Target.ARN).Name))
 		}))
 }
 
