@@ -45,9 +45,7 @@ func (o failureOutlet) Allows(from sns.FailureSender, to target.Destination) (al
 	return result.Denial == "", result.Steps + len(resource.text)/policyBytesPerStep
 }
 
-func (o failureOutlet) MaxSize(queue sns.QueueARN) (size int, exists bool) {
-	return o.state.queues.MaxMessageSize(queueKeyOf(queue))
-}
+func (o failureOutlet) Exists(queue sns.QueueARN) bool { return o.state.queues.Has(queueKeyOf(queue)) }
 
 // Send leaves the copy's receiver empty, so that no subscription's redrive takes the message for its own dead letter.
 func (o failureOutlet) Send(queue sns.QueueARN, body uint64, size int) sns.Outcome {

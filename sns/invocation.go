@@ -16,33 +16,35 @@ const (
 	HandlerFailed Outcome = iota + 48
 	invocationExpired
 	invocationDenied
-	invocationHeld
+	invocationThrottled
 	failureDestinationGone
 	failureDestinationDenied
 	failureDestinationUnfit
-	failureTooLarge
 	failureLoop
-	failureTopicCongested
+	failureDestinationFull
 )
 
 var invocationOutcomes = map[Outcome]string{
 	HandlerFailed:            "the function's handler failed",
 	invocationExpired:        "the function's maximum event age was exceeded",
 	invocationDenied:         "invoking the function was denied until the event expired",
-	invocationHeld:           "the function's reserved concurrency was zero until the event expired",
+	invocationThrottled:      "the function's reserved concurrency was zero until the event expired",
 	failureDestinationGone:   "the function's failure destination does not exist",
 	failureDestinationDenied: "the function's role may not send to its failure destination",
 	failureDestinationUnfit:  "the function's failure destination is FIFO or damaged",
-	failureTooLarge:          "the message exceeds the MaximumMessageSize of the function's failure destination",
 	failureLoop:              "the event is itself a failure message, which is never sent to a failure topic again",
-	failureTopicCongested:    "the function's failure topic has too many unfinished fan-outs, or the cluster too many pending deliveries",
+	failureDestinationFull:   "the function's failure destination is full, so failed events wait",
 }
 
-// delayInvocation applies a report of a handler error. As in Lambda, the first retry comes after one minute, and the
-// second after two.
+// delayInvocation applies a HandlerError or Postponed report. As in Lambda, the first retry after a handler error comes
+// after one minute, and the second after two.
 func (s *State) delayInvocation(at *Moment, o *Outbox, j Job, r *Report) {
-	j = o.noteHandlerError(s.now, j, r)
-	o.setDue(j, s.now.WindowEnd(time.Duration(min(j.HandlerErrors, 2))*at.Minute))
+	if r.Verdict == HandlerError {
+		j = o.noteHandlerError(s.now, j, r)
+	} else {
+		o.health.LastFailure = Failure{At: s.now, Detail: failureDestinationFull.String()}
+	}
+	o.setDue(j, s.now.WindowEnd(time.Duration(min(max(j.HandlerErrors, 1), 2))*at.Minute))
 }
 
 // endsInvocation returns why a verdict ends a pending delivery to a function.
@@ -50,11 +52,11 @@ func (v Verdict) endsInvocation(j Job) Outcome {
 	switch {
 	case v == Denied:
 		return invocationDenied
-	case v == Held:
-		return invocationHeld
+	case v == Throttled:
+		return invocationThrottled
 	case j.HandlerErrors > 0:
 		return HandlerFailed
-	case v == Spent:
+	case v == Exhausted:
 		return invocationExpired
 	}
 	return WaitedTooLong
@@ -70,7 +72,8 @@ func (o *Outbox) noteHandlerError(now Time, j Job, r *Report) Job {
 }
 
 // EndInvocation gives up on a pending delivery to a function, and sends it to the function's failure destinations. If
-// none accepts it, the delivery fails permanently like any other.
+// none accepts it, the delivery fails permanently like any other, unless one of them is only full: the command then fails
+// with Throttling, and the delivery stays pending.
 //
 // The command does nothing if the report is stale, so it can be repeated.
 type EndInvocation struct {
@@ -88,9 +91,7 @@ type FailureSender struct{ FunctionARN, RoleARN string }
 // FailureMessage is a message for one of a function's failure destinations.
 type FailureMessage struct {
 	Destination string // ARN of a queue or topic
-	// Content is the output of AppendMessage, or empty if no destination could hold it. It is carried separately from
-	// the command.
-	Content []byte
+	Content     []byte // output of AppendMessage; carried separately from the command
 }
 
 // FailureOutlet is how EndInvocation reaches policies and queues.
@@ -99,8 +100,8 @@ type FailureOutlet interface {
 	Allows(from FailureSender, to target.Destination) (allowed bool, steps int)
 	// Region returns the cluster's region.
 	Region() string
-	// MaxSize returns a queue's MaximumMessageSize, or false if the queue does not exist.
-	MaxSize(queue QueueARN) (size int, exists bool)
+	// Exists reports whether a queue exists.
+	Exists(queue QueueARN) bool
 	// Send puts a stored record into a queue, without an envelope and regardless of the queue's policy.
 	Send(queue QueueARN, body uint64, size int) Outcome
 }
@@ -109,27 +110,37 @@ type FailureOutlet interface {
 func (EndInvocation) Target() TopicKey { return TopicKey{} }
 
 func (c EndInvocation) apply(s *State, at Moment) (Result, *Error) {
-	s.working = c.Report.Subscription.Topic
-	if o := s.Outbox(c.Report.Subscription); o != nil {
-		if j, ok := o.job(c.Report.Job); ok && j.Attempts == c.Report.Attempt {
-			left, kept := s.publishSteps(o.topic)
-			s.endInvocation(&at, o, j, &c, &left)
-			s.left = left + kept
-		}
+	o := s.Outbox(c.Report.Subscription)
+	if o == nil {
+		return Done{}, nil
 	}
-	s.working = TopicKey{}
+	j, ok := o.job(c.Report.Job)
+	if !ok || j.Attempts != c.Report.Attempt {
+		return Done{}, nil
+	}
+	s.working = c.Report.Subscription.Topic
+	left, kept := s.publishSteps(o.topic)
+	ended := s.endInvocation(&at, o, j, &c, &left)
+	s.left, s.working = left+kept, TopicKey{}
+	if !ended {
+		return nil, throttled()
+	}
 	return Done{}, nil
 }
 
-func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, left *int) {
+func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, left *int) (ended bool) {
 	var routes []failureRoute
 	var rejection Outcome
+	full := false
 	for _, m := range c.Messages {
 		if route, why := s.routeFailure(at, c, m, left); why != 0 {
-			rejection = cmp.Or(rejection, why)
+			rejection, full = cmp.Or(rejection, why), full || why == failureDestinationFull
 		} else {
 			routes = append(routes, route)
 		}
+	}
+	if full && len(routes) == 0 {
+		return false
 	}
 	sent := false
 	for i := range routes {
@@ -156,6 +167,7 @@ func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, le
 	outcome := &s.events[len(s.events)-1] // added by either branch
 	outcome.DeadLettering = cmp.Or(outcome.DeadLettering, rejection)
 	s.drainTarget(at, o.topic, o.id)
+	return true
 }
 
 // failureRoute is a failure message with a destination that admits it.
@@ -175,13 +187,12 @@ func (s *State) routeFailure(at *Moment, c *EndInvocation, m FailureMessage, lef
 	spend(left, 1+steps+len(m.Content)/bytesPerStep)
 	message, err := ParseMessage(m.Content)
 	r = failureRoute{message: message, queue: QueueARN{to.Region, to.Account, to.Name}}
-	var maxSize int
 	var exists bool
 	if to.Kind == target.Queue {
-		maxSize, exists = at.Failures.MaxSize(r.queue)
+		exists = at.Failures.Exists(r.queue)
 		r.message.TopicARN = c.Sender.FunctionARN // selects the SenderId
 	} else if r.topic = s.topics[TopicKey{to.Account, to.Name}]; r.topic != nil {
-		maxSize, exists = int(r.topic.settings.maxSize), true
+		exists = true
 		r.message.TopicARN = arns.Scope{Partition: at.Partition, Region: to.Region}.Topic(r.topic.key)
 	}
 	switch {
@@ -189,22 +200,29 @@ func (s *State) routeFailure(at *Moment, c *EndInvocation, m FailureMessage, lef
 		return r, failureDestinationDenied
 	case !exists:
 		return r, failureDestinationGone
-	case IsFIFO(to.Name), r.topic != nil && r.topic.damaged:
+	case IsFIFO(to.Name), err != nil, r.topic != nil && r.topic.damaged:
 		return r, failureDestinationUnfit
 	case r.topic != nil && c.OfFailure:
 		return r, failureLoop
-	case r.topic != nil && len(r.topic.fanOuts) > 0 && s.isCongested(r.topic) && s.holdsTooManyCopies(at, r.topic):
-		return r, failureTopicCongested // unlike a pending delivery, an unfinished fan-out keeps its record in memory
-	case r.topic != nil && r.topic.called > 0 && s.atJobLimit(at, to.Account, forAcceptedWork):
-		return r, failureTopicCongested // each subscriber would add a pending delivery
-	case err != nil || Size(message.Text, message.Attributes) > maxSize:
-		return r, failureTooLarge
+	case r.topic != nil && s.isFullForFailures(at, r.topic):
+		return r, failureDestinationFull
+	case to.Account != c.Report.Subscription.Topic.Account && isOverdrawn(at, to.Account):
+		return r, failureDestinationFull // the message would leave its publisher's quota, so nothing would throttle more
 	}
 	return r, 0
 }
 
-// sendFailure reports whether the destination took the message. Like a dead-letter queue, it does so regardless of
-// storage quotas and full outboxes, because the message replaces a pending delivery.
+// isFullForFailures reports whether a topic's backlog is at a limit that protects memory. A topic without a backlog is
+// never full, because the waiting invocations could themselves keep the cluster at its limit.
+func (s *State) isFullForFailures(at *Moment, t *topic) bool {
+	if len(t.fanOuts) > 0 && s.isCongested(t) && s.holdsTooManyCopies(at, t) {
+		return true
+	}
+	return t.jobs != nil && t.jobs.count > 0 && s.atJobLimit(at, t.key.Account, forAcceptedWork)
+}
+
+// sendFailure reports whether the destination took the message. Like a dead-letter queue, it does so regardless of its
+// MaximumMessageSize, storage quotas and full outboxes, because the message replaces a pending delivery.
 func (s *State) sendFailure(at *Moment, r *failureRoute, left *int) bool {
 	size := Size(r.message.Text, r.message.Attributes)
 	if r.topic == nil {

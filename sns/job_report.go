@@ -33,9 +33,10 @@ const (
 
 	// The remaining verdicts are for functions, and exist from binding.Version on.
 	HandlerError // the function was reached, and its handler threw or timed out
-	Spent        // not attempted: the event exceeds the function's maximum age or retry attempts
+	Exhausted    // not attempted: the event exceeds the function's maximum age or retry attempts
 	Denied       // not attempted: the event expired while invoking the function was denied
-	Held         // not attempted: the event expired while the function's reserved concurrency was zero
+	Throttled    // not attempted: the event expired while the function's reserved concurrency was zero
+	Postponed    // not attempted: the event waits for capacity in the function's failure destination
 )
 
 // Target implements Command.
@@ -81,11 +82,11 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 	if verdict > Overdue && at.Version < binding.Version {
 		verdict = Permanent // like any unknown verdict
 	}
-	if verdict == HandlerError {
+	if verdict == HandlerError || verdict == Postponed {
 		s.delayInvocation(at, o, j, r)
 		return 0
 	}
-	if verdict < Overdue || verdict > Held {
+	if verdict < Overdue || verdict > Throttled {
 		o.noteAttempt(s.now, j, r)
 	}
 	var why Outcome
@@ -105,7 +106,7 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 		why = RetriesExhausted
 	case Overdue:
 		why = WaitedTooLong
-	case Spent, Denied, Held:
+	case Exhausted, Denied, Throttled:
 		why = verdict.endsInvocation(j)
 	default:
 		why, j.Attempts, j.Status = PermanentFailure, j.Attempts+1, r.Status

@@ -75,5 +75,5 @@ func NoteAttributes(note string) (list []MessageAttribute) {
 const maximumAge = "MaximumEventAgeInSeconds"
 
 var retryConditions = map[Outcome]string{
-	RetriesExhausted: "MaximumRetryAttempts", eventTooOld: maximumAge, invocationExpired: maximumAge, invocationDenied: maximumAge, invocationHeld: maximumAge,
+	RetriesExhausted: "MaximumRetryAttempts", eventTooOld: maximumAge, invocationExpired: maximumAge, invocationDenied: maximumAge, invocationThrottled: maximumAge,
 }

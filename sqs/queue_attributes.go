@@ -87,11 +87,3 @@ func (s *State) DeduplicatesByContent(key QueueKey) bool {
 	q := s.queues[key]
 	return q != nil && q.settings.contentBased
 }
-
-// MaxMessageSize returns a queue's MaximumMessageSize, or false if the queue does not exist. It is read-only.
-func (s *State) MaxMessageSize(key QueueKey) (size int, exists bool) {
-	if q := s.queues[key]; q != nil {
-		return int(q.settings.maxSize), true
-	}
-	return 0, false
-}

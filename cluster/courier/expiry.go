@@ -11,7 +11,7 @@ import (
 	"holdfast.internal/sns"
 )
 
-// maxBlockedAge is the age limit of a subscription's deliveries while its function is denied or held. It equals the
+// maxBlockedAge is the age limit of a subscription's deliveries while its function is denied or throttled. It equals the
 // retry schedule of a function that is down.
 const maxBlockedAge = 23 * 24 * time.Hour
 
@@ -29,7 +29,7 @@ func (c *callee) expiry(o *sns.Outbox, j sns.Job) (sns.Time, sns.Verdict) {
 	case c.blocked != 0:
 		return min(at, own, max(j.CreatedAt, o.ResumedAt()).Add(maxBlockedAge)), c.blocked
 	case own < at:
-		return own, sns.Spent
+		return own, sns.Exhausted
 	}
 	return at, sns.Overdue
 }
@@ -62,8 +62,15 @@ func (d *dispatcher) endExpired(ctx context.Context) {
 func (d *dispatcher) endExpiredEvent(ctx context.Context, a *attempt) {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts, Verdict: a.verdict}
 	for reads := 1; ; reads++ {
+		var full bool
 		var err error
-		d.ending.Do(a.lane.account, a.callee.Name, func() { err = d.sendExpired(ctx, a, report) })
+		d.ending.Do(a.lane.account, a.callee.Name, func() { full, err = d.sendExpired(ctx, a, report) })
+		if full { // an expired event is ended again as soon as it is released, whenever it is due
+			ctxtime.Sleep(ctx, a.failures.minute)
+			report.Verdict = sns.Postponed
+			d.reports <- report
+			return
+		}
 		if err == nil {
 			d.release(report)
 			return
@@ -77,12 +84,12 @@ func (d *dispatcher) endExpiredEvent(ctx context.Context, a *attempt) {
 	}
 }
 
-// sendExpired returns an error if the event cannot be read.
-func (d *dispatcher) sendExpired(ctx context.Context, a *attempt, report sns.Report) error {
+// sendExpired returns the result of end, or an error if the event cannot be read.
+func (d *dispatcher) sendExpired(ctx context.Context, a *attempt, report sns.Report) (full bool, err error) {
 	message, err := d.render(a)
-	if err == nil && ctx.Err() == nil {
-		f := failure{name: a.callee.Name, message: &message, at: d.Now(), condition: eventAgeExceeded, invocations: int(a.HandlerErrors)}
-		d.end(ctx, a.failures, &f, report)
+	if err != nil || ctx.Err() != nil {
+		return false, err
 	}
-	return err
+	f := failure{name: a.callee.Name, message: &message, at: d.Now(), condition: eventAgeExceeded, invocations: int(a.HandlerErrors)}
+	return d.end(ctx, a.failures, &f, report), nil
 }

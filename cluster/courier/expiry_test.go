@@ -23,7 +23,7 @@ func (l *leader) expiredLanes(config Config, use func(*dispatcher, *view)) *disp
 		d.followChanges(v)
 		v.now = v.now.Add(maxBlockedAge)
 		for _, lane := range d.lanes {
-			lane.callee.blocked, lane.callee.Definition = sns.Held, &function.Function{DeadLetterARN: "arn"}
+			lane.callee.blocked, lane.callee.Definition = sns.Throttled, &function.Function{DeadLetterARN: "arn"}
 		}
 		use(d, v)
 	})

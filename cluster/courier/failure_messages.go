@@ -96,3 +96,9 @@ func (f *failure) deadLetter() *sns.Message {
 		{Name: "RequestID", DataType: "String", Value: []byte(f.message.Message.ID.String())},
 	}}
 }
+
+// original returns the message as it was published. It stands in for a record or dead letter that is too large.
+func (f *failure) original() *sns.Message {
+	m := &f.message.Message
+	return &sns.Message{Subject: m.Subject, Text: m.TextFor(sns.Lambda), Attributes: m.Attributes}
+}

@@ -24,7 +24,7 @@ type callee struct {
 	invocation.Function
 	from eventtarget.Invoker
 
-	blocked      sns.Verdict // sns.Denied or sns.Held if the function may not be invoked; otherwise 0
+	blocked      sns.Verdict // sns.Denied or sns.Throttled if the function may not be invoked; otherwise 0
 	decidedUntil sns.Time
 	roleRevision uint64 // with which blocked was decided
 }
@@ -157,7 +157,7 @@ func (fs *functions) blockedUntil(v *view, l *lane) sns.Time {
 	case c == nil:
 		return 0
 	case c.Held():
-		c.blocked = sns.Held
+		c.blocked = sns.Throttled
 		return v.now.Add(deniedFor)
 	case !c.HasURL() || !fs.directory.Enforced(): // the attempt reports a missing URL
 		return 0

@@ -3,6 +3,7 @@ package courier
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
+	"holdfast.internal/sqs"
 )
 
 const (
@@ -66,8 +68,9 @@ func (p *failurePolicy) condition(handlerErrors int, at sns.Time) string {
 	return ""
 }
 
-// endIfSpent ends an invocation that must not be attempted again, and reports whether it is one.
-func (d *dispatcher) endIfSpent(ctx context.Context, a *attempt, message *raftfsm.Rendered, report sns.Report) bool {
+// endIfExhausted ends an invocation that must not be attempted again, and reports whether it is one. It sets the
+// verdict of the report only if the event must wait.
+func (d *dispatcher) endIfExhausted(ctx context.Context, a *attempt, message *raftfsm.Rendered, report *sns.Report) bool {
 	if a.failures == nil {
 		return false
 	}
@@ -75,8 +78,11 @@ func (d *dispatcher) endIfSpent(ctx context.Context, a *attempt, message *raftfs
 	if f.condition = a.failures.condition(f.invocations, f.at); f.condition == "" {
 		return false
 	}
-	report.Verdict = sns.Spent
-	d.end(ctx, a.failures, &f, report)
+	exhausted := *report
+	exhausted.Verdict = sns.Exhausted
+	if full := d.end(ctx, a.failures, &f, exhausted); full {
+		report.Verdict = sns.Postponed
+	}
 	return true
 }
 
@@ -91,22 +97,22 @@ func (d *dispatcher) handlerFailed(ctx context.Context, a *attempt, message *raf
 	}
 	retryAt := f.at.Add(time.Duration(f.invocations) * a.failures.minute)
 	if f.condition = a.failures.condition(f.invocations, retryAt); f.condition != "" {
-		d.end(ctx, a.failures, &f, *report) // if that fails, the report reschedules the delivery for endIfSpent
+		d.end(ctx, a.failures, &f, *report) // if that fails, the report reschedules the delivery for endIfExhausted
 	}
 }
 
-// end proposes the end of an invocation. If that fails, the delivery stays pending, and is ended again later. The caller
-// holds a slot meanwhile, which bounds the memory of these commands.
-func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, report sns.Report) {
+// end proposes the end of an invocation, and reports whether a failure destination is full. If the command fails, the
+// delivery stays pending, and is ended again later. The caller holds a slot meanwhile, which bounds the memory and the
+// rate of these commands.
+func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, report sns.Report) (full bool) {
 	c := sns.EndInvocation{Report: report, Event: f.message.Message.ID, OfFailure: f.message.Message.Failure}
 	var bodies [][]byte
 	add := func(destination string, m *sns.Message) {
-		var content []byte
-		if sns.Size(m.Text, m.Attributes) <= sns.MaxLargeMessageSize {
-			m.TraceHeader = f.message.Message.TraceHeader
-			content = sns.AppendMessage(nil, m)
+		if sns.Size(m.Text, m.Attributes) > sns.MaxLargeMessageSize {
+			m = f.original()
 		}
-		c.Messages, bodies = append(c.Messages, sns.FailureMessage{Destination: destination}), append(bodies, content)
+		m.TraceHeader, m.Unfit = f.message.Message.TraceHeader, !sqs.ValidText(m.Text)
+		c.Messages, bodies = append(c.Messages, sns.FailureMessage{Destination: destination}), append(bodies, sns.AppendMessage(nil, m))
 	}
 	if fn := p.function; fn != nil {
 		c.Sender = sns.FailureSender{FunctionARN: fn.ARN(p.scope), RoleARN: fn.RoleARN}
@@ -117,8 +123,12 @@ func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, repo
 			add(fn.DeadLetterARN, f.deadLetter())
 		}
 	}
-	if outcome, err := d.ProposeWithBodies(ctx, c, bodies); cmp.Or(err, outcome.Err) != nil {
-		d.Logger.Debug("cannot record the failure of an invocation", "err", cmp.Or(err, outcome.Err))
-		ctxtime.Sleep(ctx, endRetry)
+	outcome, err := d.ProposeWithBodies(ctx, c, bodies)
+	if err = cmp.Or(err, outcome.Err); err == nil {
+		return false
 	}
+	d.Logger.Debug("cannot record the failure of an invocation", "err", err)
+	ctxtime.Sleep(ctx, endRetry)
+	rejection, ok := errors.AsType[*sns.Error](outcome.Err)
+	return ok && rejection.Code == sns.Throttling
 }

@@ -16,9 +16,11 @@ import (
 
 	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
+	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/cluster"
 	"holdfast.internal/delivery"
+	"holdfast.internal/httpapi"
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/raftfsm/function"
 	"holdfast.internal/internal/raftfsm/loss"
@@ -244,7 +246,6 @@ func TestHandlerErrorsWithoutAUsableDestination(t *testing.T) {
 		"set a RedrivePolicy": func(*denyNode) string { return "" },
 		"does not exist":      func(*denyNode) string { return absentQueue },
 		"is FIFO":             queue("q.fifo", map[string]string{"FifoQueue": "true"}),
-		"MaximumMessageSize":  queue("small", map[string]string{"MaximumMessageSize": "1024"}),
 		"role may not send": func(n *denyNode) string {
 			n.commit(iam.Update{Changes: []iam.Change{iam.AttachRolePolicy{Account: account, Role: "exec", Policy: "AWSDenyAll"}}})
 			return guardedQueue
@@ -267,6 +268,57 @@ func TestHandlerErrorsWithoutAUsableDestination(t *testing.T) {
 			time.Sleep(settleTime)
 			n.expectAccounted(1, 0, 1)
 			n.expectMessages(spareQueue, 1)
+		})
+	}
+}
+
+func TestFailureDestinationTakesAnEventOfAnySize(t *testing.T) {
+	runDenyNode(t, "", raftfsm.StateVersion, func(n *denyNode) {
+		n.subscribeThrowing(sourceTopic, "")
+		n.defineThrowing("", function.EventInvoke{})
+		n.defineThrowing("", function.EventInvoke{MaxRetries: new(0), OnFailure: n.client().createQueue("small", map[string]string{"MaximumMessageSize": "1024"})})
+		n.publishToSource()
+		time.Sleep(settleTime)
+		expectParts(n.T, *n.client().wantOne("small").Body, `"condition":"RetriesExhausted"`)
+
+		text := strings.Repeat(`"`, sns.MaxLargeMessageSize)
+		n.Must(n.SNS.SetTopicAttributes(n.T.Context(), &awssns.SetTopicAttributesInput{
+			TopicArn: new(sourceTopic), AttributeName: new("MaximumMessageSize"), AttributeValue: new(fmt.Sprint(len(text))),
+		}))
+		n.Must(n.SNS.Publish(n.T.Context(), &awssns.PublishInput{TopicArn: new(sourceTopic), Message: &text}))
+		time.Sleep(settleTime)
+		if got := *n.client().wantOne("small").Body; got != text {
+			n.T.Errorf("got %d bytes, want the message as it was published", len(got))
+		}
+		n.expectAccounted(2, 0, 0)
+	})
+}
+
+func TestEventsWaitForTheFullFailureQueueOfAnotherAccount(t *testing.T) {
+	for name, config := range map[string]function.EventInvoke{"handler error": {MaxRetries: new(0)}, "expiry": {MaxAgeSeconds: new(60)}} {
+		runDenyNode(t, name, raftfsm.StateVersion, func(n *denyNode) {
+			n.set("access", "open")
+			n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
+			other, full := awssqs.NewFromConfig(n.SDKConfig(httpapi.Principal{Account: otherAccount})), new("full")
+			n.Must(other.CreateQueue(n.T.Context(), &awssqs.CreateQueueInput{QueueName: full}))
+			for range 1010 { // further over the quota than accepted work may go
+				n.Must(other.SendMessage(n.T.Context(), &awssqs.SendMessageInput{QueueUrl: full, MessageBody: new("m")}))
+			}
+			n.commit(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: otherAccount, Quotas: iam.StorageQuotas{Messages: 1}}}})
+			n.subscribeThrowing(sourceTopic, "")
+			config.OnFailure = "arn:aws:sqs:us-east-1:" + otherAccount + ":full"
+			n.defineThrowing("", config)
+			n.publishToSource()
+			time.Sleep(allRetries)
+			n.expectAccounted(1, 1, 0)
+			n.Expect("GET /topics/"+account+"/source/subscriptions", "failure destination is full")
+			n.Must(other.PurgeQueue(n.T.Context(), &awssqs.PurgeQueueInput{QueueUrl: full}))
+			time.Sleep(allRetries)
+			n.expectAccounted(0, 0, 0)
+			received, err := other.ReceiveMessage(n.T.Context(), &awssqs.ReceiveMessageInput{QueueUrl: full, MaxNumberOfMessages: 10})
+			if err != nil || len(received.Messages) != 1 {
+				n.T.Errorf("got %+v, %v; want one record", received, err)
+			}
 		})
 	}
 }
