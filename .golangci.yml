@@ -48,6 +48,7 @@ linters:
             - fmt
             - holdfast.internal/internal/pure/arns
             - holdfast.internal/internal/pure/binding
+            - holdfast.internal/internal/pure/standby
             - holdfast.internal/internal/pure/jsonscan
             - holdfast.internal/internal/pure/rolespec
             - holdfast.internal/internal/pure/semantics

@@ -21,16 +21,19 @@ const (
 	RemoveMember  MemberAction = "remove"  // a member leaves permanently
 	ReplaceMember MemberAction = "replace" // an empty node replaces the member with the same name
 	MoveMember    MemberAction = "move"    // a member changes its address
+	PromoteMember MemberAction = "promote" // a standby becomes a voter
 )
 
 // MemberChange is a membership change that an operator requests.
 type MemberChange struct {
 	Action  MemberAction `json:"action"`
 	Name    string       `json:"name"`
-	Address string       `json:"address,omitempty"` // HOST:PORT of the peer port; none for RemoveMember
+	Address string       `json:"address,omitempty"` // HOST:PORT of the peer port; none for RemoveMember and PromoteMember
 
 	// AllowPlain lets an unencrypted node join although the other members are encrypted.
 	AllowPlain bool `json:"allow_plain,omitempty"`
+	// Standby makes the node of an AddMember a standby, which replicates everything and never votes.
+	Standby bool `json:"standby,omitempty"`
 }
 
 // MemberStage is the current stage of a MemberChange.
@@ -59,7 +62,7 @@ type MemberRefusal string
 // The reasons of a MemberError.
 const (
 	RefusedInvalid  MemberRefusal = "invalid"        // the action, name or address is invalid
-	RefusedUnknown  MemberRefusal = "unknown-member" // the member to move does not exist
+	RefusedUnknown  MemberRefusal = "unknown-member" // the member to move or promote does not exist
 	RefusedConflict MemberRefusal = "conflict"       // the name or address belongs to an existing member
 	RefusedNotEmpty MemberRefusal = "not-empty"      // the node that is to join has data
 	RefusedQuorum   MemberRefusal = "quorum"         // too few voters would be up
@@ -112,8 +115,11 @@ func (c MemberChange) check() error {
 	if !nodeName.MatchString(c.Name) {
 		return refuseChange(RefusedInvalid, "member %q: the name must match %s", c.Name, nodeName)
 	}
+	if c.Standby && c.Action != AddMember {
+		return refuseChange(RefusedInvalid, "only a node that is added can be made a standby; a replacement keeps the role of its member")
+	}
 	switch c.Action {
-	case RemoveMember:
+	case RemoveMember, PromoteMember:
 		return nil
 	case AddMember, ReplaceMember, MoveMember:
 		if host, err := peer.SplitAddress(c.Address); err != nil || !hostName.MatchString(host) || net.ParseIP(host).IsUnspecified() {
@@ -121,7 +127,7 @@ func (c MemberChange) check() error {
 		}
 		return nil
 	}
-	return refuseChange(RefusedInvalid, "action %q: expected add, remove, replace or move", c.Action)
+	return refuseChange(RefusedInvalid, "action %q: expected add, remove, replace, move or promote", c.Action)
 }
 
 // ChangeMembers has the leader take the next step of a membership change, and returns the progress. The caller repeats
@@ -142,6 +148,9 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 	}
 	if n.clusterID() == "" {
 		return MemberProgress{}, refuseChange(RefusedAlone, "%s has not joined a cluster yet: set --admin to the admin port of a member", n.config.NodeName)
+	}
+	if err := n.checkStandbyVersion(c); err != nil {
+		return MemberProgress{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
 	defer cancel()

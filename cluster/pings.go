@@ -183,11 +183,11 @@ func (p *pings) ping(ctx context.Context, to peer.Target) error {
 	return nil
 }
 
-// refresh pings all other members concurrently, and waits up to freshTimeout for their responses.
+// refresh pings the other voters concurrently, and waits up to freshTimeout for their responses.
 func (p *pings) refresh(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, freshTimeout)
 	defer cancel()
-	p.askAll(ctx, p.members.roster().without(p.members.self.Name))
+	p.askAll(ctx, p.members.roster().voters().without(p.members.self.Name))
 }
 
 // askAll pings the given members concurrently, and returns those that responded.

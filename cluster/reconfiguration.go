@@ -50,15 +50,21 @@ func (r reconfiguration) step(ctx context.Context, c MemberChange) (MemberProgre
 	holders := r.roster.without(c.Name).where(func(s seat) bool { return s.Address == c.Address })
 	switch {
 	case c.Action == RemoveMember && seated:
-		return r.remove(ctx, s)
+		progress, err := r.remove(ctx, s)
+		if err == nil && !r.members.roster().has(s) { // now, because a member that removes itself takes no further step
+			err = r.listStandby(ctx, c.Name, false)
+		}
+		return progress, err
 	case c.Action == RemoveMember:
-		return r.done("%s is not a member", c.Name), nil
+		return r.done("%s is not a member", c.Name), r.listStandby(ctx, c.Name, false)
+	case c.Action == PromoteMember && seated:
+		return r.promote(ctx, s)
+	case !seated && (c.Action == PromoteMember || c.Action == MoveMember):
+		return MemberProgress{}, refuseChange(RefusedUnknown, "there is no member %s: the members are %s", c.Name, r.roster)
 	case len(holders) > 0:
 		return MemberProgress{}, refuseChange(RefusedConflict, "%s is the address of member %s: move or remove that member first", c.Address, holders)
-	case c.Action == MoveMember && seated:
-		return r.move(ctx, s, c.target())
 	case c.Action == MoveMember:
-		return MemberProgress{}, refuseChange(RefusedUnknown, "there is no member %s: the members are %s", c.Name, r.roster)
+		return r.move(ctx, s, c.target())
 	}
 	return r.admit(ctx, c)
 }
@@ -71,6 +77,8 @@ func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgr
 	_, foreign := peer.OtherCluster(err)
 	same := seated && s.is(node.RaftID)
 	switch {
+	case seated && c.Standby && !r.group.isStandby(s):
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is already a member, and a voter cannot become a standby: remove it, and add it again with an empty data directory", s.Name)
 	case seated && s.Target != to && (same || c.Action == AddMember):
 		return MemberProgress{}, refuseChange(RefusedConflict, "%s is already a member at %s: run %s if it has moved with its data, or %s if it has no data",
 			s.Name, s.Address, memberCommand(MoveMember, to), memberCommand(ReplaceMember, to))
@@ -92,6 +100,11 @@ func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgr
 	case seated:
 		return r.remove(ctx, s)
 	}
+	if c.Action == AddMember {
+		if err := r.listStandby(ctx, c.Name, c.Standby); err != nil {
+			return MemberProgress{}, err
+		}
+	}
 	return r.add(ctx, seat{Target: to, id: raft.ServerID(node.RaftID)})
 }
 
@@ -112,16 +125,21 @@ func (r reconfiguration) add(ctx context.Context, s seat) (MemberProgress, error
 	return r.progressOf(s), r.put(s, "member added as a non-voter")
 }
 
-// progressOf reports a member's progress toward being a ready voter.
+// progressOf reports a member's progress toward being a ready voter or standby.
 func (r reconfiguration) progressOf(s seat) MemberProgress {
 	silent := r.members.silent(s.Name)
-	heard, _ := r.members.newest(s.Name)
+	heard, fit := r.members.keepingUp(s.Name)
 	_, unaware := peer.OtherCluster(silent) // a newly added node briefly does not know its cluster yet
 	switch {
 	case silent != nil && !unaware:
 		return atStage(StageWaiting, "%s is not replicating: %s", s.Name, whyUnreachable(silent, r.clusterID()))
+	case r.group.isStandby(s) && fit:
+		return r.done("%s is a standby at %s", s.Name, s.Address)
 	case !s.votes:
-		p := atStage(StageCatchingUp, "%s is catching up and will then become a voter", s.Name)
+		p := atStage(StageCatchingUp, "%s is catching up", s.Name)
+		if !r.group.isStandby(s) {
+			p.Detail += " and will then become a voter"
+		}
 		if heard.LowDisk {
 			p.Detail += "; its disk is below the reserve"
 		}
@@ -160,6 +178,8 @@ func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (Memb
 		return MemberProgress{}, refuseChange(RefusedConflict, "%s does not have that member's data directory: move the directory there, or %s", to, replaceAdvice(to))
 	case s.Target == to:
 		return r.progressOf(s), nil
+	case r.group.isStandby(s):
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is a standby, which cannot be moved with its data: %s", s.Name, replaceAdvice(to))
 	case own != to.String():
 		return MemberProgress{}, refuseChange(RefusedConflict, "the node's own --cluster lists it as %s: use that address, or restart the node with %s in --cluster", own, to)
 	}
@@ -306,14 +326,15 @@ func (r reconfiguration) commit(s seat, event string, change func(*raft.Raft) ra
 }
 
 // dueChange returns a change that the leader should make automatically: recording its own address from --cluster if it
-// is the only member, or promoting a non-voter that has caught up. event is empty if no change is due.
+// is the only member, or promoting a non-voter that has caught up and is not a standby. event is empty if no change is
+// due.
 func (n *Node) dueChange(members roster) (s seat, event string) {
 	for _, s := range members {
 		switch _, fit := n.members.keepingUp(s.Name); {
 		case s.id == n.group.id && (s.Address == "" || len(members) == 1 && s.Target != n.members.self):
 			s.Target = n.members.self
 			return s, "this node registered its peer address, so other nodes can join"
-		case !s.votes && fit:
+		case !s.votes && fit && !n.group.isStandby(s):
 			s.votes = true
 			return s, "member caught up and was promoted to voter"
 		}

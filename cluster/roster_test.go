@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"holdfast.internal/raftfsm"
 )
 
 func TestOnlyVotersCount(t *testing.T) {
@@ -39,7 +41,7 @@ func TestOnlyVotersCount(t *testing.T) {
 
 func TestMemberThatFallsBehindGetsNoVote(t *testing.T) {
 	m, _ := fakeMembers()
-	n := &Node{members: m, group: &group{}}
+	n := &Node{members: m, group: &group{groupConfig: groupConfig{machine: raftfsm.NewShadow()}}}
 	joiner := rosterOf([]raft.Server{{ID: "n2/a", Suffrage: raft.Nonvoter}})
 	for _, step := range []struct {
 		leader, member uint64

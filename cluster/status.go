@@ -28,7 +28,7 @@ type Status struct {
 	Reasons   []string // why the node is not ready
 	Held      []string // why this node is applying backpressure; a subset of HoldReasons
 	Near      []string // limits that this node is near or has reached; a subset of WarnedLimits
-	Role      string   // leader, follower, candidate, nonvoter, removed
+	Role      string   // leader, follower, candidate, nonvoter, standby, removed
 	Leader    string   // name of the leader's node; empty if none is known
 	Term      uint64
 	Groups    []GroupStatus
@@ -84,6 +84,7 @@ type MemberStatus struct {
 	ID          string
 	Peer        string // address of the member's peer port
 	Suffrage    string // "voter" or "nonvoter"
+	Standby     bool   // a non-voter that is never promoted
 	Up          bool
 	Reason      string        // why the member is down and how to fix it, if known
 	Applied     uint64        // the member's applied index
@@ -168,6 +169,7 @@ func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []M
 		m := MemberStatus{
 			Name: nameOf(server.ID), ID: string(server.ID), Peer: "in-memory", Suffrage: strings.ToLower(server.Suffrage.String()),
 		}
+		m.Standby = n.group.isStandby(seat{Target: peer.Target{Name: m.Name}, votes: server.Suffrage == raft.Voter})
 		if target, err := peer.ParseTarget(string(server.Address)); err == nil {
 			m.Peer = target.Address
 		}
@@ -245,6 +247,8 @@ func (g *group) role() string {
 		return "leader"
 	case state == raft.Candidate:
 		return "candidate"
+	case g.isStandby(own):
+		return "standby"
 	case !own.votes || g.stores.Identity().Joining:
 		return "nonvoter"
 	default:

@@ -82,7 +82,7 @@ type Config struct {
 	// ConsoleURL returns the console's URL for a browser that reached the API port at host (a name without a port).
 	// Default: no console.
 	ConsoleURL func(host string) string
-	// IsVoter reports whether this node is a Raft voter, for /health/ready?voter. Default: always true.
+	// IsVoter reports whether this node is a Raft voter or a standby, for /health/ready?voter. Default: always true.
 	IsVoter func() bool
 	// Resources reports the progress of the resources file to the health checks. Default: there is no file.
 	Resources func() ResourcesState

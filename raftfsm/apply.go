@@ -9,6 +9,7 @@ import (
 
 	"holdfast.internal/internal/lib/redact"
 	"holdfast.internal/internal/pure/binding"
+	"holdfast.internal/internal/pure/standby"
 	"holdfast.internal/sqs"
 )
 
@@ -137,6 +138,10 @@ func (m *Machine) applyCommand(o *Outcome, command *command) {
 		m.failOnPanic(o, command.kind.Name, func() error { return m.setSetting(o.Index, c) })
 	case binding.Change:
 		m.failOnPanic(o, command.kind.Name, func() error { return m.changeBinding(c) })
+	case standby.Change:
+		s := *m.state.settings
+		s.Standbys = c.ApplyTo(s.Standbys)
+		m.publish(s)
 	case SetVersion:
 		o.Err = m.setVersion(c)
 	case AddSigningKey:

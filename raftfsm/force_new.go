@@ -7,8 +7,8 @@ import (
 	"holdfast.internal/pure/fields"
 )
 
-// ForceNew gives the state a new cluster ID, and ends the old cluster's sessions. Receipt handle keys and signing keys
-// are kept.
+// ForceNew gives the state a new cluster ID, ends the old cluster's sessions, and clears its standbys. Receipt handle
+// keys and signing keys are kept.
 //
 // It is never proposed. It is applied offline and persisted only by a snapshot, so it works in any state version.
 type ForceNew struct {
@@ -27,7 +27,7 @@ func (m *Machine) forceNew(c ForceNew) error {
 		return refuseSetting("cluster-id", c.ClusterID, badClusterID)
 	}
 	s := *m.state.settings
-	s.ClusterID = c.ClusterID
+	s.ClusterID, s.Standbys = c.ClusterID, ""
 	m.publish(s)
 	m.state.sessions = sessions{}
 	if c.PauseEndpoints {

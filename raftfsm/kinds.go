@@ -8,6 +8,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/pure/binding"
+	"holdfast.internal/internal/pure/standby"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
 )
@@ -51,6 +52,7 @@ var machineKinds = &fsm.Service{
 		fsm.KindOf(96, "NoteLag", noteLagFields).Since(3),
 		fsm.KindOf(97, "ThrottledPulse", tickFields[ThrottledTick]).Since(5),
 		fsm.KindOf(98, "ChangeFunctionURL", binding.ChangeFields).Since(binding.Version),
+		fsm.KindOf(99, "ChangeStandby", standby.ChangeFields).Since(standby.Version),
 		fsm.KindOf(128, "Form", formFields),
 		fsm.KindOf(129, "SetSetting", setSettingFields),
 		fsm.KindOf(130, "SetVersion", setVersionFields).Since(2),

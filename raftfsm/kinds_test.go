@@ -15,6 +15,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/pure/binding"
+	"holdfast.internal/internal/pure/standby"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
@@ -54,7 +55,7 @@ func TestKindNumbers(t *testing.T) {
 		"80 ReplayStep",
 		"81 PublishEvents", "82 DeliverToTargets", "83 PutTarget", "84 RemoveTarget", "85 DeleteInternalTopic", "86 RedriveStep",
 		"87 EndInvocation",
-		"95 Refound", "96 NoteLag", "97 ThrottledPulse", "98 ChangeFunctionURL",
+		"95 Refound", "96 NoteLag", "97 ThrottledPulse", "98 ChangeFunctionURL", "99 ChangeStandby",
 		"100 UpdateIdentities",
 		"128 Form", "129 SetSetting", "130 SetVersion",
 		"131 StartCarefulMoveTask", "132 ControlMessages", "133 ParkGroup", "134 UnparkGroup", "135 UnparkGroups",
@@ -167,6 +168,7 @@ func filledCommands() []Command {
 		Confirmed{Key: filled[[16]byte](), Seen: filled[sqs.Seen](), Command: filled[sqs.SendMessageBatch]()},
 		SetVersion{Version: StateVersion},
 		binding.Change{Operation: binding.Replace, Name: "a", URL: "b"},
+		standby.Change{Name: "s1", Listed: true},
 		ForceNew{ClusterID: "another", PauseEndpoints: true},
 		filled[NoteLag](), filled[OpenSession](), filled[Tick](), filled[ThrottledTick](), filled[SetSetting](),
 		filled[sns.ReportAttempts](), filled[sns.UnsubscribeByLink](), filled[sns.RetryJob](), filled[sns.RetryJobs](),

@@ -359,7 +359,7 @@ func TestPanicsThatEndTheProcess(t *testing.T) {
 		want string
 	}{
 		{"no entry", raft.Log{Index: 9}, "entry 9"},
-		{"unknown kind", raft.Log{Index: 9, Data: AppendOperation(header, Origin{}, []byte{99})}, "unknown kind 99"},
+		{"unknown kind", raft.Log{Index: 9, Data: AppendOperation(header, Origin{}, []byte{119})}, "unknown kind 119"},
 		{"cut off", raft.Log{Index: 9, Data: AppendOperation(header, Origin{}, []byte{1, 5})}, "SendMessageBatch"},
 		{"old index", raft.Log{Index: 1, Data: header}, "entry 1 comes after entry 1"},
 	}

@@ -29,7 +29,7 @@ var pureImports = []string{
 	"encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math",
 	"math/bits", "slices", "sort", "strconv", "strings", "time", "unicode/utf8",
 	"holdfast.internal/iam", "holdfast.internal/sns", "holdfast.internal/sqs", "holdfast.internal/internal/pure/unicode15",
-	"holdfast.internal/internal/pure/arns", "holdfast.internal/internal/pure/binding", "holdfast.internal/internal/pure/typo", "holdfast.internal/internal/raftfsm/fsm", "holdfast.internal/internal/raftfsm/function", "holdfast.internal/policy",
+	"holdfast.internal/internal/pure/arns", "holdfast.internal/internal/pure/binding", "holdfast.internal/internal/pure/standby", "holdfast.internal/internal/pure/typo", "holdfast.internal/internal/raftfsm/fsm", "holdfast.internal/internal/raftfsm/function", "holdfast.internal/policy",
 	"holdfast.internal/internal/pure/metricdata", "holdfast.internal/internal/pure/rolespec", "holdfast.internal/internal/pure/semantics", "holdfast.internal/internal/pure/target",
 	"holdfast.internal/internal/services/eventbridge/eventformat", "holdfast.internal/internal/services/eventbridge/eventrule", "holdfast.internal/internal/pure/jsonscan",
 	"holdfast.internal/internal/pure/share", "holdfast.internal/internal/pure/sorted", "holdfast.internal/internal/services/eventbridge/timer", "holdfast.internal/internal/pure/usage",
@@ -51,7 +51,7 @@ var orderedWalks = []string{"slices.Sorted", "slices.SortedFunc", "slices.Sorted
 // TestCoresArePure keeps the state machines deterministic. It forbids I/O, clocks, randomness, goroutines, channels,
 // locks, floating-point arithmetic, unordered map iteration and the toolchain's Unicode tables.
 func TestCoresArePure(t *testing.T) {
-	dirs := []string{"../sqs", "../sns", "../iam", "../internal/pure/rolespec", "../policy", "../internal/pure/arns", "../internal/pure/binding", "../internal/pure/typo", "../internal/services/cloudwatch", "../internal/raftfsm/fsm", "../internal/raftfsm/function", "../internal/services/lambda", "../internal/services/logs", "../internal/raftfsm/loss", "../internal/pure/metricdata", "../internal/pure/semantics", "../internal/pure/unicode15"}
+	dirs := []string{"../sqs", "../sns", "../iam", "../internal/pure/rolespec", "../policy", "../internal/pure/arns", "../internal/pure/binding", "../internal/pure/standby", "../internal/pure/typo", "../internal/services/cloudwatch", "../internal/raftfsm/fsm", "../internal/raftfsm/function", "../internal/services/lambda", "../internal/services/logs", "../internal/raftfsm/loss", "../internal/pure/metricdata", "../internal/pure/semantics", "../internal/pure/unicode15"}
 	dirs = append(dirs, "../internal/services/eventbridge/eventformat", "../internal/services/eventbridge/eventrule", "../internal/services/eventbridge/events", "../internal/pure/jsonscan", "../internal/services/eventbridge/scheduler", "../internal/pure/share", "../internal/pure/sorted", "../internal/pure/target", "../internal/services/eventbridge/timer", "../internal/pure/usage")
 	err := filepath.WalkDir("../pure", func(path string, entry os.DirEntry, err error) error {
 		if err == nil && entry.IsDir() {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/standby"
 	"holdfast.internal/pure/fields"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -56,6 +57,9 @@ type Settings struct {
 	SigningKeys []SigningKey
 	// SNSHosts is the history of the base URLs in SNS messages, oldest first.
 	SNSHosts []SNSHosts
+
+	// Standbys lists the members that are never promoted. Only membership changes alter it.
+	Standbys standby.Names
 
 	// Version is the active state version, from 1 to StateVersion.
 	Version uint32
@@ -182,6 +186,7 @@ func settingsFields(f *fields.Walk, s Settings) Settings {
 	if f.Since(6) {
 		s.RelayedSources = f.Text(s.RelayedSources)
 		s.UnsignedInQueues = f.Bool(s.UnsignedInQueues)
+		s.Standbys = standby.Names(f.Text(string(s.Standbys)))
 	}
 	s.Version = cmp.Or(f.U32(s.Version), f.Version) // a Form without a version gets the version it was encoded in
 	if s.Version != f.Version {

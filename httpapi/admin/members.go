@@ -17,6 +17,7 @@ type MemberRequest struct {
 	Peer string `json:"peer"`           // HOST:PORT of the member's peer port
 
 	AllowPlain bool `json:"allow_plain,omitempty"` // admit an unencrypted node to an encrypted cluster
+	Standby    bool `json:"standby,omitempty"`     // add the node as a standby
 }
 
 // MemberProgress is the progress of a membership change. Each request advances the change by one step. Until the stage
@@ -46,7 +47,7 @@ func (s *server) postMember(action cluster.MemberAction) http.HandlerFunc {
 		case named != "" && request.Name != named:
 			s.refuse(w, http.StatusBadRequest, "the member name in the body differs from the name in the path")
 		default:
-			s.changeMembers(w, r, cluster.MemberChange{Action: action, Name: request.Name, Address: request.Peer, AllowPlain: request.AllowPlain})
+			s.changeMembers(w, r, cluster.MemberChange{Action: action, Name: request.Name, Address: request.Peer, AllowPlain: request.AllowPlain, Standby: request.Standby})
 		}
 	}
 }
@@ -55,11 +56,18 @@ func (s *server) deleteMember(w http.ResponseWriter, r *http.Request) {
 	s.changeMembers(w, r, cluster.MemberChange{Action: cluster.RemoveMember, Name: r.PathValue("name")})
 }
 
+func (s *server) promoteMember(w http.ResponseWriter, r *http.Request) {
+	s.changeMembers(w, r, cluster.MemberChange{Action: cluster.PromoteMember, Name: r.PathValue("name")})
+}
+
 func (s *server) changeMembers(w http.ResponseWriter, r *http.Request, change cluster.MemberChange) {
 	note(r, "name", change.Name)
 	note(r, "peer", change.Address)
 	if change.AllowPlain {
 		note(r, "allow_plain", "true")
+	}
+	if change.Standby {
+		note(r, "standby", "true")
 	}
 	p, err := s.Node.ChangeMembers(r.Context(), change)
 	if refused, ok := errors.AsType[*cluster.MemberError](err); ok {

@@ -30,6 +30,7 @@ func TestChangeMembers(t *testing.T) {
 		{"POST /members", `{"name":"n4","peer":"d:1"}`, nil, 202, `{"name":"n4","stage":"catching-up","detail":"add n4=d:1","applied":1,"goal":2}`},
 		{"POST /members/n2/replace", `{"peer":"b:1"}`, nil, 200, `{"name":"n2","stage":"done","detail":"replace n2=b:1"}`},
 		{"POST /members/n2/move", `{"name":"n2","peer":"b:2"}`, nil, 200, "move n2=b:2"},
+		{"POST /members/s1/promote", "{}", nil, 200, "promote s1="},
 		{"DELETE /members/n2", "", nil, 200, "remove n2="},
 		{"POST /members/n2/move", `{"name":"n3","peer":"b:2"}`, nil, 400, "differs from the name"},
 		{"POST /members", `{"name":"n4","address":"d:1"}`, nil, 400, "unknown field"},

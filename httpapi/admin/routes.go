@@ -25,6 +25,7 @@ func (s *server) nodeRoutes() []adminapi.Route {
 		adminapi.NewRoute("POST /members", "AddMember", operatorOnly, s.postMember(cluster.AddMember)),
 		adminapi.NewRoute("POST /members/{name}/replace", "ReplaceMember", operatorOnly, s.postMember(cluster.ReplaceMember)),
 		adminapi.NewRoute("POST /members/{name}/move", "MoveMember", operatorOnly, s.postMember(cluster.MoveMember)),
+		adminapi.NewRoute("POST /members/{name}/promote", "PromoteMember", operatorOnly, s.promoteMember),
 		adminapi.NewRoute("DELETE /members/{name}", "RemoveMember", operatorOnly, s.deleteMember),
 		adminapi.NewRoute("POST /drain", "Drain", operatorOnly, s.postDrain),
 		adminapi.NewRoute("GET /export", "Export", operatorReads, s.whenReady(s.getExport())).In(adminhttp.Streams),

@@ -115,7 +115,8 @@ type Member struct {
 	Name          string `json:"name"`
 	ID            string `json:"id"` // Raft server ID
 	Peer          string `json:"peer"`
-	Suffrage      string `json:"suffrage"` // voter or nonvoter
+	Suffrage      string `json:"suffrage"`          // voter or nonvoter
+	Standby       bool   `json:"standby,omitempty"` // a non-voter that is never promoted
 	Up            bool   `json:"up"`
 	Reason        string `json:"reason"` // why the member is down and how to fix it, if known
 	Applied       uint64 `json:"applied"`
@@ -266,12 +267,21 @@ func newDigest(d raftfsm.IndexedDigest) Digest {
 	return Digest{Index: d.Index, XXH64: fmt.Sprintf("%016x", d.Sum)}
 }
 
+// Membership returns voter, nonvoter or standby.
+func (m Member) Membership() string {
+	if m.Standby {
+		return "standby"
+	}
+	return m.Suffrage
+}
+
 func newMember(m cluster.MemberStatus) Member {
 	return Member{
 		Name:           m.Name,
 		ID:             m.ID,
 		Peer:           m.Peer,
 		Suffrage:       m.Suffrage,
+		Standby:        m.Standby,
 		Up:             m.Up,
 		Reason:         m.Reason,
 		Applied:        m.Applied,

@@ -19,7 +19,8 @@ import (
 // MemberCommand is the command holdfast member.
 type MemberCommand struct {
 	List    memberList    `cmd:"" help:"List the members of the cluster."`
-	Add     memberAdd     `cmd:"" help:"Add an empty node. It becomes a voter once it has caught up."`
+	Add     memberAdd     `cmd:"" help:"Add an empty node. It becomes a voter once it has caught up, unless it is a standby."`
+	Promote memberPromote `cmd:"" help:"Make a standby a voter."`
 	Remove  memberRemove  `cmd:"" help:"Remove a member, whether it is running or not."`
 	Replace memberReplace `cmd:"" help:"Replace a member that lost its data with an empty node of the same name."`
 	Move    memberMove    `cmd:"" help:"Change the peer address of a member. It keeps its data."`
@@ -45,7 +46,7 @@ func (c *memberList) Run(out *cmdutil.Console) error {
 	table := tabwriter.NewWriter(out.Stdout, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(table, "NAME\tID\tPEER\tROLE\tBEHIND\tVERSION\tENCRYPTED\tSTATE")
 	for _, m := range status.Members {
-		role, state, encrypted := m.Suffrage, "up", cmdutil.YesNo(m.Encrypted)
+		role, state, encrypted := m.Membership(), "up", cmdutil.YesNo(m.Encrypted)
 		if !m.HasResponded() {
 			encrypted = "-"
 		}
@@ -102,20 +103,37 @@ func (c *memberRemove) Run(out *cmdutil.Console) error {
 	return c.pursue(out, http.MethodDelete, "/members/"+url.PathEscape(name), nil)
 }
 
+type memberPromote struct {
+	memberChange
+	Name string `arg:"" help:"Name of the standby."`
+}
+
+func (c *memberPromote) Run(out *cmdutil.Console) error {
+	if _, err := askMember(out, c.Admin); err != nil {
+		return err
+	}
+	return c.pursue(out, http.MethodPost, "/members/"+url.PathEscape(strings.TrimSpace(c.Name))+"/promote", []byte("{}"))
+}
+
 type (
-	memberAdd     struct{ memberJoin }
+	memberAdd struct {
+		memberJoin
+		Standby bool `help:"Add a standby, which replicates everything and never votes."`
+	}
 	memberReplace struct{ memberJoin }
 	memberMove    struct{ memberAt }
 )
 
-func (c *memberAdd) Run(out *cmdutil.Console) error { return c.post(out, "/members", c.AllowPlain) }
+func (c *memberAdd) Run(out *cmdutil.Console) error {
+	return c.post(out, "/members", admin.MemberRequest{AllowPlain: c.AllowPlain, Standby: c.Standby})
+}
 
 func (c *memberReplace) Run(out *cmdutil.Console) error {
-	return c.post(out, "/members/{name}/replace", c.AllowPlain)
+	return c.post(out, "/members/{name}/replace", admin.MemberRequest{AllowPlain: c.AllowPlain})
 }
 
 func (c *memberMove) Run(out *cmdutil.Console) error {
-	return c.post(out, "/members/{name}/move", false)
+	return c.post(out, "/members/{name}/move", admin.MemberRequest{})
 }
 
 // memberJoin is embedded in the membership commands that admit an empty node.
@@ -130,12 +148,13 @@ type memberAt struct {
 	Member string `arg:"" name:"name=host:port" help:"Name and peer address of the node, as listed in its own --cluster."`
 }
 
-func (c *memberAt) post(out *cmdutil.Console, route string, allowPlain bool) error {
+func (c *memberAt) post(out *cmdutil.Console, route string, request admin.MemberRequest) error {
 	target, err := peer.ParseTarget(strings.TrimSpace(c.Member))
 	if err != nil {
 		return cmdutil.UsageError("%q: expected NAME=HOST:PORT, with the peer port of the node", c.Member)
 	}
-	body, err := json.Marshal(admin.MemberRequest{Name: target.Name, Peer: target.Address, AllowPlain: allowPlain})
+	request.Name, request.Peer = target.Name, target.Address
+	body, err := json.Marshal(request)
 	if err != nil {
 		return fmt.Errorf("encode request: %w", err)
 	}

@@ -21,29 +21,36 @@ import (
 type memberEnsure struct {
 	cmdutil.JSONFlag
 	Admin   []string      `default:"http://127.0.0.1:4567" placeholder:"URL" help:"Admin ports of the nodes. The command uses the first ready member that is not being removed (default: ${default})."`
-	Present []string      `placeholder:"NAME=HOST:PORT" help:"Nodes to add, unless they are already voters."`
+	Present []string      `placeholder:"NAME=HOST:PORT" help:"Nodes to add, unless they are already voters or standbys."`
+	Standby []string      `placeholder:"NAME=HOST:PORT" help:"Nodes to add as standbys, unless they are already voters or standbys."`
 	Absent  []string      `placeholder:"NAME" help:"Nodes to remove, if they are members."`
 	Wait    time.Duration `default:"10m" placeholder:"DURATION" help:"How long to wait without progress before failing (default: ${default})."`
 
-	present []peer.Target
+	present []peer.Target // of Present, then of Standby
 }
 
 func (c *memberEnsure) Validate() error {
-	if len(c.Present)+len(c.Absent) == 0 {
-		return errors.New("specify nodes with --present or --absent")
+	if len(c.Present)+len(c.Standby)+len(c.Absent) == 0 {
+		return errors.New("specify nodes with --present, --standby or --absent")
 	}
 	for i := range c.Absent {
 		if c.Absent[i] = strings.TrimSpace(c.Absent[i]); !servecmd.NodeForm.MatchString(c.Absent[i]) {
 			return fmt.Errorf("--absent %q: expected a node name", c.Absent[i])
 		}
 	}
-	for _, text := range c.Present {
-		target, err := peer.ParseTarget(strings.TrimSpace(text))
-		if err != nil {
-			return fmt.Errorf("--present %q: expected NAME=HOST:PORT, with the peer port of the node", text)
+	for i, text := range slices.Concat(c.Present, c.Standby) {
+		flag := "--present"
+		if i >= len(c.Present) {
+			flag = "--standby"
 		}
-		if slices.Contains(c.Absent, target.Name) {
-			return fmt.Errorf("%q is in both --present and --absent", target.Name)
+		target, err := peer.ParseTarget(strings.TrimSpace(text))
+		switch {
+		case err != nil:
+			return fmt.Errorf("%s %q: expected NAME=HOST:PORT, with the peer port of the node", flag, text)
+		case slices.Contains(c.Absent, target.Name):
+			return fmt.Errorf("%q is in both %s and --absent", target.Name, flag)
+		case i >= len(c.Present) && slices.ContainsFunc(c.present[:len(c.Present)], func(t peer.Target) bool { return t.Name == target.Name }):
+			return fmt.Errorf("%q is in both --present and --standby", target.Name)
 		}
 		c.present = append(c.present, target)
 	}
@@ -56,11 +63,11 @@ func (c *memberEnsure) Run(out *cmdutil.Console) error {
 		return err
 	}
 	change := memberChange{adminclient.OneNode{Admin: address}, c.JSONFlag, c.Wait}
-	for _, target := range c.present {
-		if m := memberNamed(members, target.Name); m.Suffrage == "voter" && m.Peer == target.Address {
-			continue // already a voter; adding it again would block until the node is up
+	for i, target := range c.present {
+		if m := memberNamed(members, target.Name); (m.Suffrage == "voter" || m.Standby) && m.Peer == target.Address {
+			continue // adding it again would block until the node is up
 		}
-		add := memberAdd{memberJoin{memberAt: memberAt{change, target.String()}}}
+		add := memberAdd{memberJoin{memberAt: memberAt{change, target.String()}}, i >= len(c.Present)}
 		if err := add.Run(out); err != nil {
 			return err
 		}

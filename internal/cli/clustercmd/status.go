@@ -288,7 +288,7 @@ func membersText(members []admin.Member) string {
 	var words []string
 	for _, m := range members {
 		if m.Suffrage == "nonvoter" {
-			m.Name += " (nonvoter)"
+			m.Name += " (" + m.Membership() + ")"
 		}
 		age := time.Duration(m.LastContactMS) * time.Millisecond
 		switch {

@@ -151,7 +151,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	}
 	metrics := admin.NewMetrics()
 	api := f.apiConfig(b.log, metrics, b.audit)
-	api.IsVoter = b.node.IsVoter
+	api.IsVoter = func() bool { return b.node.IsVoter() || b.node.IsStandby() }
 	if b.resources != nil {
 		api.Resources = b.resources.health
 	}

@@ -1,0 +1,50 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"holdfast.internal/internal/pure/standby"
+	"holdfast.internal/raftfsm"
+)
+
+// isStandby reports whether a member is a non-voter that is never promoted. It does not wait for the state machine.
+func (g *group) isStandby(s seat) bool { return !s.votes && g.machine.Settings().Standbys.Has(s.Name) }
+
+// IsStandby reports whether this node is a standby.
+func (n *Node) IsStandby() bool {
+	own, ok := n.members.roster().named(n.config.NodeName)
+	return ok && n.group.isStandby(own)
+}
+
+// checkStandbyVersion rejects a change that concerns a standby while a leader of an earlier release is possible, which
+// would ignore MemberChange.Standby.
+func (n *Node) checkStandbyVersion(c MemberChange) error {
+	if version := n.machine.Version(); version < standby.Version && (c.Standby || c.Action == PromoteMember) {
+		return refuseChange(RefusedVersion, "standbys need state version %d, and the cluster is at version %d: upgrade all members, and check state-version-limit",
+			standby.Version, version)
+	}
+	return nil
+}
+
+// listStandby commits whether a name belongs to a standby. The name must be listed before its node is added, and until
+// that is removed, or else the leader would promote the node in between.
+func (r reconfiguration) listStandby(ctx context.Context, name string, listed bool) error {
+	if r.machine.Settings().Standbys.Has(name) == listed {
+		return nil
+	}
+	outcome, err := r.group.proposeOnce(ctx, standby.Change{Name: name, Listed: listed}, raftfsm.Origin{}, r.group.timeout)
+	if err := cmp.Or(err, outcome.Err); err != nil {
+		return fmt.Errorf("change the role of %s: %w", name, err)
+	}
+	return nil
+}
+
+// promote makes a standby an ordinary non-voter, which completeChanges promotes once it has caught up.
+func (r reconfiguration) promote(ctx context.Context, s seat) (MemberProgress, error) {
+	if err := r.listStandby(ctx, s.Name, false); err != nil {
+		return MemberProgress{}, err
+	}
+	return r.progressOf(s), nil
+}
