@@ -3,6 +3,8 @@ package delivery
 import (
 	"errors"
 	"fmt"
+	"iter"
+	"maps"
 	"net/url"
 	"regexp"
 	"strconv"
@@ -66,6 +68,9 @@ type Functions struct {
 	emulators     map[string]int // the lowest concurrency of each emulator's exact entries, by FunctionLimits.Group
 	minTimeout    time.Duration  // Rules.Timeout
 }
+
+// Entries yields the names of the entries of the lambda setting, in any order.
+func (fs Functions) Entries() iter.Seq[string] { return maps.Keys(fs.table) }
 
 // Limits returns the limits of the function with the given ARN, or false if no exact entry has a URL for it.
 func (fs Functions) Limits(arn string) (FunctionLimits, bool) {

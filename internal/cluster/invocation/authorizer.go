@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/pure/arns"
-	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/internal/raftfsm/servicerole"
 	"holdfast.internal/policy"
@@ -80,19 +79,15 @@ func (a *Authorizer) invokeAsRole(v raftfsm.View, now sqs.Time, from target.Invo
 	return Denial{}
 }
 
-// resources returns the function as its invoker names it and, if a qualifier falls back to the function's URL, also
-// without the qualifier.
-func resources(v raftfsm.View, f *Function) []*policy.Resource {
-	unqualified := v.Resource(raftfsm.KeyOf(f.Key().ResourceID())).Parsed()
-	if !strings.Contains(f.Name, ":") {
-		return []*policy.Resource{unqualified}
+// resources returns the function's policy and tags under each of its ARNs.
+func resources(v raftfsm.View, f *Function) (all []*policy.Resource) {
+	stored := v.Resource(raftfsm.KeyOf(f.Key().ResourceID())).Parsed()
+	for _, arn := range f.ARNs(v.Settings().ARNs()) {
+		named := *stored
+		named.ARN = arn
+		all = append(all, &named)
 	}
-	named := *unqualified
-	named.ARN = v.Settings().ARNs().Function(arns.Key{Account: f.Account, Name: f.Name})
-	if _, entry := binding.SplitEntry(f.Entry.Entry); entry == f.Name {
-		return []*policy.Resource{&named}
-	}
-	return []*policy.Resource{&named, unqualified}
+	return all
 }
 
 // Consume decides whether the role of a created function may perform the actions on the queue of a mapping.

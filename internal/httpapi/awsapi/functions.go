@@ -4,8 +4,6 @@ import (
 	"strings"
 
 	"holdfast.internal/internal/cluster/invocation"
-	"holdfast.internal/internal/pure/arns"
-	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/target"
 	"holdfast.internal/policy"
 	"holdfast.internal/raftfsm"
@@ -35,20 +33,12 @@ func (r *Request) ViewLocal(read func(raftfsm.View)) {
 	}
 }
 
-// FunctionARNs returns the function ARNs in account on which an explicit Deny blocks a delivery to arn: the function
-// that arn names and, if different, the function that is actually invoked.
+// FunctionARNs returns the function ARNs in account on which an explicit Deny blocks a delivery to arn.
 func FunctionARNs(settings *raftfsm.Settings, account, arn string) []string {
-	_, named, _ := strings.Cut(arn, ":function:")
-	all := []string{settings.ARNs().Function(arns.Key{Account: account, Name: named})}
-	called, _, qualified := strings.Cut(named, ":")
-	if !qualified {
-		return all
-	}
+	_, name, _ := strings.Cut(arn, ":function:")
 	d := invocation.Directory{Settings: *settings}
-	if _, entry := binding.SplitEntry(d.Named(account, named).Entry.Entry); entry != named {
-		all = append(all, settings.ARNs().Function(arns.Key{Account: account, Name: called}))
-	}
-	return all
+	f := d.Named(account, name)
+	return f.ARNs(settings.ARNs())
 }
 
 // MayReachFunction rejects a caller who is explicitly denied lambda:InvokeFunction on the function

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -32,7 +31,7 @@ func allFunctions(d *invocation.Directory) []invocation.Function {
 	for _, f := range d.Created {
 		names[f.Key] = struct{}{}
 	}
-	for entry := range binding.Parse(d.Settings.Delivery.Functions) {
+	for entry := range d.Entries() {
 		if account, name := binding.SplitEntry(entry); name != "*" {
 			names[function.Key{Account: cmp.Or(account, d.Settings.Account), Name: name}] = struct{}{}
 		}
@@ -76,7 +75,7 @@ func (s *service) functions(r *http.Request, account string) (list FunctionList)
 			list.Functions = append(list.Functions, summarize(d, &f, urls))
 		}
 	}
-	for _, entry := range slices.Sorted(maps.Keys(binding.Parse(d.Settings.Delivery.Functions))) {
+	for _, entry := range slices.Sorted(d.Entries()) {
 		owner, name := binding.SplitEntry(entry)
 		if name == "*" && (owner == "" || cmp.Or(account, owner) == owner && s.port.Sees(r, owner)) {
 			list.Patterns = append(list.Patterns, Pattern{entry, urls[entry]})
