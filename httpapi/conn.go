@@ -174,6 +174,8 @@ func (c *conn) releaseResponse() { c.response.Swap(nil).Release() }
 
 func (c *conn) AbortRead() { c.reads.expire(c.Conn.SetReadDeadline) }
 
+func (c *conn) ExtendRead(by time.Duration) { c.reads.extend(by) }
+
 func (c *conn) abortWrite() {
 	if tcp, ok := c.Conn.(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0) // otherwise the kernel would keep the unsent bytes after Close

@@ -26,6 +26,15 @@ func (d *deadline) want(t time.Time) {
 	d.wanted = t
 }
 
+// extend postpones the wanted deadline, if there is one. After expire, it remains decades in the past.
+func (d *deadline) extend(by time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.wanted.IsZero() {
+		d.wanted = d.wanted.Add(by)
+	}
+}
+
 // expire makes a blocked call fail, as well as all later calls until want sets a new deadline.
 func (d *deadline) expire(set func(time.Time) error) {
 	d.mu.Lock()

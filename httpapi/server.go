@@ -56,6 +56,7 @@ type Config struct {
 	// responses. Small requests get another quarter of it. Default 256 MiB.
 	MaxBodies int
 	// ReadTimeout limits the time to receive a request, from its first byte to its last. Default 30 s.
+	// An upload of a function's code gets another second for each 64 KiB.
 	ReadTimeout time.Duration
 	// WriteTimeout is how long a client may take to read a response. Default 60 s.
 	WriteTimeout time.Duration

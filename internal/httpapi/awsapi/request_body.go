@@ -3,6 +3,7 @@ package awsapi
 import (
 	"errors"
 	"io"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -14,6 +15,8 @@ import (
 type Conn interface {
 	// AbortRead makes a blocked read fail.
 	AbortRead()
+	// ExtendRead postpones the read deadline. It does not undo AbortRead.
+	ExtendRead(by time.Duration)
 }
 
 // bodyReader reads a request body into a buffer that grows as the bytes arrive, so that a client
@@ -38,7 +41,7 @@ func (s *Server) ReadBody(ctx *fasthttp.RequestCtx, c Conn, route Route, limit i
 	}
 	b := bodyReader{server: s, conn: c, length: h.ContentLength(), limit: limit}
 	if route.HasUpload() {
-		stream, b.length = filterUpload(ctx, route, stream, b.length), -1
+		stream, b.length = filterUpload(ctx, route, pacedBody{stream, c}, b.length), -1
 	}
 	err := b.readFrom(stream)
 	if b.lease != nil {

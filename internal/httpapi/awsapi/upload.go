@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -191,4 +192,20 @@ func (b *rawBody) Read(p []byte) (n int, err error) {
 		b.err = io.ErrUnexpectedEOF
 	}
 	return n, b.err
+}
+
+// minUploadRate is the average rate, in bytes per second, at which an upload never times out. With MaxUpload, it limits
+// how long a client, which is not authenticated yet, can hold the connection: 19 minutes beyond the read timeout.
+const minUploadRate = 64 << 10
+
+// pacedBody extends the connection's read deadline for every byte that arrives.
+type pacedBody struct {
+	stream io.Reader
+	conn   Conn
+}
+
+func (b pacedBody) Read(p []byte) (int, error) {
+	n, err := b.stream.Read(p)
+	b.conn.ExtendRead(time.Duration(n) * time.Second / minUploadRate)
+	return n, err
 }
