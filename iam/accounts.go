@@ -1,6 +1,9 @@
 package iam
 
-import "holdfast.internal/internal/pure/arns"
+import (
+	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/binding"
+)
 
 // Account is a tenant: it owns users, roles, policies and resources such as queues.
 type Account struct {
@@ -85,7 +88,7 @@ func (d *draft) putAccount(a *Account) *Error {
 type DeleteAccount struct{ ID string }
 
 func (c DeleteAccount) apply(d *draft) *Error {
-	switch {
+	switch entry := binding.EntryOf(c.ID, d.at.FunctionSettings...); {
 	case c.ID == d.at.DefaultAccount:
 		return refuse(DeleteConflict, ReasonDefaultAccount, c.ID)
 	case d.Account(c.ID) == nil:
@@ -94,6 +97,8 @@ func (c DeleteAccount) apply(d *draft) *Error {
 		return refuse(DeleteConflict, ReasonAccountHasIdentities, c.ID)
 	case d.at.HasResources != nil && d.at.HasResources(c.ID):
 		return refuse(DeleteConflict, ReasonAccountHasResources, c.ID)
+	case entry != "": // a later account with the same ID would inherit it
+		return refuse(DeleteConflict, ReasonAccountHasEntries, c.ID, entry)
 	}
 	d.accounts = d.accounts.remove(rowKey{account: c.ID})
 	d.recordDeletion(c.ID)

@@ -23,6 +23,7 @@ const (
 	ReasonDefaultAccount       Reason = "DefaultAccount"
 	ReasonAccountHasIdentities Reason = "AccountHasIdentities"
 	ReasonAccountHasResources  Reason = "AccountHasResources"
+	ReasonAccountHasEntries    Reason = "AccountHasEntries"
 	ReasonUserHasKeys          Reason = "UserHasKeys"
 	ReasonUserHasInline        Reason = "UserHasInline"
 	ReasonUserHasAttached      Reason = "UserHasAttached"

@@ -35,6 +35,8 @@ type Moment struct {
 	DefaultAccount string
 	// HasResources reports whether an account owns queues, topics or other resources. If nil, no account does.
 	HasResources func(account string) bool
+	// FunctionSettings are the values of the settings lambda, lambda-timeout and lambda-concurrency.
+	FunctionSettings []string
 }
 
 // draft is the new State that Apply is building. It is not yet visible to readers.

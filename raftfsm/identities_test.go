@@ -110,6 +110,23 @@ func TestIdentitiesKeepAnAccountWithResources(t *testing.T) {
 	}
 }
 
+func TestIdentitiesKeepAnAccountThatAFunctionSettingNames(t *testing.T) {
+	m := newTestMachine(t)
+	for _, c := range []struct{ setting, name, value string }{
+		{"lambda", "*", "http://a.test/{name}"}, {"lambda-timeout", "f", "5s"}, {"lambda-concurrency", "f:live", "2"},
+	} {
+		entry, others := shopAccount+"/"+c.name, "999999999999/f="+c.value+","+shopAccount+"="+c.value
+		m.must(updateOf(iam.CreateAccount{ID: shopAccount}))
+		m.must(SetSetting{Name: c.setting, Value: others + "," + entry + "=" + c.value})
+		o := m.do(updateOf(iam.DeleteAccount{ID: shopAccount}))
+		if e, ok := errors.AsType[*iam.Error](o.Err); !ok || e.Reason != iam.ReasonAccountHasEntries || e.Args[1] != entry {
+			t.Fatalf("%s: got %v, want a rejection that names %s", c.setting, o.Err, entry)
+		}
+		m.must(SetSetting{Name: c.setting, Value: others})
+		m.must(updateOf(iam.DeleteAccount{ID: shopAccount}))
+	}
+}
+
 func TestIdentitiesNeedVersion3(t *testing.T) {
 	m := replay(t, "testdata/logs/v2.log")
 	if err := m.InForce(iam.Update{}); !errors.Is(err, ErrNotInForce) {

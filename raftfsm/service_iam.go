@@ -5,6 +5,7 @@ import (
 
 	"holdfast.internal/iam"
 	"holdfast.internal/internal/pure/arns"
+	"holdfast.internal/internal/pure/binding"
 	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/internal/raftfsm/fsm"
 	"holdfast.internal/pure/fields"
@@ -50,6 +51,9 @@ func (s *identityState) Usage() *usage.Ledger { return &s.usage }
 func (s *identityState) Apply(e fsm.Entry, c any, _ [][]byte) (any, error) {
 	m := machineOf(e)
 	at := iam.Moment{Now: e.Now(), Version: e.Version(), DefaultAccount: m.state.settings.Account, HasResources: m.state.hasResources}
+	if d := &m.state.settings.Delivery; e.Version() >= binding.Version {
+		at.FunctionSettings = []string{d.Functions, d.FunctionTimeout, d.FunctionConcurrency}
+	}
 	next, result, err := s.State.Apply(at, c.(iam.Update))
 	if err != nil {
 		return nil, err

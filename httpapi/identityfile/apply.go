@@ -92,7 +92,9 @@ func applyOnce(ctx context.Context, node Node, f *File, options Options) (change
 type viewer interface{ View(func(raftfsm.View)) }
 
 func momentOf(node Node) iam.Moment {
-	return iam.Moment{DefaultAccount: node.Settings().Account, HasResources: func(account string) (has bool) {
+	s := node.Settings()
+	functions := []string{s.Delivery.Functions, s.Delivery.FunctionTimeout, s.Delivery.FunctionConcurrency}
+	return iam.Moment{DefaultAccount: s.Account, FunctionSettings: functions, HasResources: func(account string) (has bool) {
 		if node, ok := node.(viewer); ok {
 			node.View(func(v raftfsm.View) { has = v.HasResources(account) })
 			return has

@@ -31,6 +31,7 @@ var iamTexts = map[iam.Reason]string{
 	iam.ReasonDefaultAccount:       "Cannot delete the account {0}, it is the cluster's default account.",
 	iam.ReasonAccountHasIdentities: "Cannot delete the account {0}, must delete its users, roles, policies and OpenID Connect providers first.",
 	iam.ReasonAccountHasResources:  "Cannot delete the account {0}, must delete its queues, topics, functions, event source mappings, alarms, event buses, rules, schedules, schedule groups, log groups and delivery sources first.",
+	iam.ReasonAccountHasEntries:    "Cannot delete the account {0}, must remove its entries from the settings lambda, lambda-timeout and lambda-concurrency first. If {1} is in lambda, run: holdfast function unbind '{1}'",
 	iam.ReasonUserHasKeys:          "Cannot delete entity, must delete access keys first.",
 	iam.ReasonUserHasInline:        "Cannot delete entity, must delete policies first.",
 	iam.ReasonUserHasAttached:      "Cannot delete entity, must detach all policies first.",

@@ -20,6 +20,16 @@ func SplitEntry(entry string) (account, name string) {
 	return "", entry
 }
 
+// EntryOf returns the name of the first entry for an account in the given settings, or "" if there is none.
+func EntryOf(account string, settings ...string) string {
+	for entry := range strings.SplitSeq(strings.Join(settings, ","), ",") {
+		if name, _, _ := strings.Cut(entry, "="); strings.HasPrefix(name, account+"/") {
+			return name
+		}
+	}
+	return ""
+}
+
 // Expand replaces the placeholders in the URL of a pattern.
 func Expand(url, account, name string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(url, "{account}", account), "{name}", name)
