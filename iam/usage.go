@@ -1,6 +1,10 @@
 package iam
 
-import "holdfast.internal/internal/pure/usage"
+import (
+	"cmp"
+
+	"holdfast.internal/internal/pure/usage"
+)
 
 var (
 	kindUsers     = &usage.Kind{Name: "users", Class: usage.Definitions, Itemized: true}
@@ -123,4 +127,33 @@ func (u Update) Grows() bool {
 		}
 	}
 	return adds
+}
+
+// NarrowsRoles reports whether an update that Grows only rewrites policies of roles, without taking more memory in
+// total. That is how access is revoked, so it must not be throttled.
+func (s *State) NarrowsRoles(u Update) bool {
+	role := func(account, name string) *Role { return cmp.Or(s.Role(account, name), &Role{}) }
+	inline := func(r *Role, name string) int {
+		if p := table[*Policy](r.Inline).get(rowKey{name: name}); p != nil {
+			return p.memory()
+		}
+		return 0
+	}
+	growth := 0
+	for _, change := range u.Changes {
+		switch c := change.(type) {
+		case UpdateRole:
+			r := role(c.Account, c.Role)
+			growth += len(*cmp.Or(c.Trust, &r.Trust)) - len(r.Trust) + len(*cmp.Or(c.Description, &r.Description)) - len(r.Description)
+		case PutRolePolicy:
+			growth += (&Policy{Name: c.Policy, Document: c.Document}).memory() - inline(role(c.Account, c.Role), c.Policy)
+		case DeleteRolePolicy:
+			growth -= inline(role(c.Account, c.Role), c.Policy)
+		default:
+			if (Update{Changes: []Change{c}}).Grows() {
+				return false
+			}
+		}
+	}
+	return growth <= 0
 }

@@ -151,3 +151,17 @@ func TestRewritingARolesPolicyIsGrowthOnlyIfItIsLarger(t *testing.T) {
 		}
 	}
 }
+
+func TestUpdateOfARoleGrowsByTheSumOfItsChanges(t *testing.T) {
+	m := newTestMachine(t)
+	put := func(name string) iam.Change {
+		return iam.PutRolePolicy{Account: shopAccount, Role: "job", Policy: name, Document: "{}"}
+	}
+	m.must(updateOf(iam.CreateAccount{ID: shopAccount}, iam.CreateRole{Account: shopAccount, Role: "job", Trust: "{}"}, put("old")))
+	if m.Grows(updateOf(put("new"), iam.DeleteRolePolicy{Account: shopAccount, Role: "job", Policy: "old"})) {
+		t.Error("renaming a policy grows")
+	}
+	if !m.Grows(updateOf(put("new"))) || !m.Grows(updateOf(put("old"), iam.CreateUser{Account: shopAccount, User: "u"})) {
+		t.Error("a new policy or user does not grow")
+	}
+}

@@ -176,7 +176,7 @@ func (m *Machine) Describe(c Command) fsm.CommandInfo {
 	if info.Creates && !m.Resource(KeyOf(info.Resource)).Exists {
 		info.Grows, info.Defines = true, info.Resource.Account
 	}
-	if u, ok := c.(iam.Update); ok && info.Grows && narrowsRoles(m.Identities(), u) {
+	if u, ok := c.(iam.Update); ok && info.Grows && m.Identities().NarrowsRoles(u) {
 		info.Grows, info.Defines = false, ""
 	}
 	return info

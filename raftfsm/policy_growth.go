@@ -1,9 +1,6 @@
 package raftfsm
 
 import (
-	"slices"
-
-	"holdfast.internal/iam"
 	"holdfast.internal/internal/pure/usage"
 	"holdfast.internal/sns"
 	"holdfast.internal/sqs"
@@ -54,25 +51,4 @@ func (s topicState) Growth(command any) (growth usage.Amount, isUpdate bool) {
 	}
 	old, _ := s.Policy(c.Target())
 	return policyGrowth(old, c), true
-}
-
-// narrowsRoles reports whether an update rewrites policies of roles without taking more memory. That is how access is
-// revoked, so it must not be throttled.
-func narrowsRoles(s *iam.State, u iam.Update) bool {
-	rewritesPolicy := func(c iam.Change) bool {
-		switch c.(type) {
-		case iam.UpdateRole, iam.PutRolePolicy:
-			return true
-		}
-		return false
-	}
-	if !slices.ContainsFunc(u.Changes, rewritesPolicy) {
-		return false
-	}
-	next, _, err := s.Apply(iam.Moment{Version: StateVersion}, u) // leaves s unchanged
-	if err != nil {
-		return false
-	}
-	before, after := s.Usage(), next.Usage()
-	return after.Total().Sum().Memory <= before.Total().Sum().Memory
 }
