@@ -379,7 +379,9 @@ func TestListsOmitTheEnvironmentOfAFunctionThatTheCallerMayNotRead(t *testing.T)
 		m.allow(account, everything)
 		m.send(userKey, "lambda", "GET", path, "", `^200 .*hunter2`)
 		m.allow(account, everything, `{"Effect":"Deny","Action":"lambda:GetFunctionConfiguration","Resource":"`+lambdaPrefix+`function:f"}`)
-		m.send(userKey, "lambda", "GET", path, "", `^200 .*"FunctionName":"f"[^h]*(h[^u][^h]*)*$`)
+		if list := m.send(userKey, "lambda", "GET", path, "", `^200 .*"FunctionName":"f"`); strings.Contains(fmt.Sprint(list), "hunter2") {
+			t.Errorf("%s shows the environment: %v", path, list)
+		}
 	}
 }
 
