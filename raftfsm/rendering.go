@@ -63,7 +63,7 @@ func isRaw(c sqs.Copy, m *sns.Message) bool {
 		return false
 	}
 	p := protocolOf(c)
-	return p == sns.SQS || len(m.Attributes) <= sns.MaxQueueAttributes && sqs.ValidateBody(m.TextFor(p)) == nil
+	return len(m.Attributes) <= sns.MaxQueueAttributes && (p == sns.SQS || sqs.ValidateBody(m.TextFor(p)) == nil)
 }
 
 // shapeOf packs a copy's shape, protocol and flags into the byte stored in sqs.Copy.Shape.

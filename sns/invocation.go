@@ -33,18 +33,14 @@ var invocationOutcomes = map[Outcome]string{
 	failureDestinationDenied: "the function's role may not send to its failure destination",
 	failureDestinationUnfit:  "the function's failure destination is FIFO or damaged",
 	failureLoop:              "the event is itself a failure message, which is never sent to a failure topic again",
-	failureDestinationFull:   "the function's failure destination is full, so failed events wait",
+	failureDestinationFull:   "the function's failure destination is full",
 }
 
-// delayInvocation applies a HandlerError or Postponed report. As in Lambda, the first retry after a handler error comes
-// after one minute, and the second after two.
+// delayInvocation applies a report of a handler error. As in Lambda, the first retry comes after one minute, and the
+// second after two.
 func (s *State) delayInvocation(at *Moment, o *Outbox, j Job, r *Report) {
-	if r.Verdict == HandlerError {
-		j = o.noteHandlerError(s.now, j, r)
-	} else {
-		o.health.LastFailure = Failure{At: s.now, Detail: failureDestinationFull.String()}
-	}
-	o.setDue(j, s.now.WindowEnd(time.Duration(min(max(j.HandlerErrors, 1), 2))*at.Minute))
+	j = o.noteHandlerError(s.now, j, r)
+	o.setDue(j, s.now.WindowEnd(time.Duration(min(j.HandlerErrors, 2))*at.Minute))
 }
 
 // endsInvocation returns why a verdict ends a pending delivery to a function.
@@ -72,8 +68,7 @@ func (o *Outbox) noteHandlerError(now Time, j Job, r *Report) Job {
 }
 
 // EndInvocation gives up on a pending delivery to a function, and sends it to the function's failure destinations. If
-// none accepts it, the delivery fails permanently like any other, unless one of them is only full: the command then fails
-// with Throttling, and the delivery stays pending.
+// none accepts it, the delivery fails permanently like any other.
 //
 // The command does nothing if the report is stale, so it can be repeated.
 type EndInvocation struct {
@@ -110,37 +105,27 @@ type FailureOutlet interface {
 func (EndInvocation) Target() TopicKey { return TopicKey{} }
 
 func (c EndInvocation) apply(s *State, at Moment) (Result, *Error) {
-	o := s.Outbox(c.Report.Subscription)
-	if o == nil {
-		return Done{}, nil
-	}
-	j, ok := o.job(c.Report.Job)
-	if !ok || j.Attempts != c.Report.Attempt {
-		return Done{}, nil
-	}
 	s.working = c.Report.Subscription.Topic
-	left, kept := s.publishSteps(o.topic)
-	ended := s.endInvocation(&at, o, j, &c, &left)
-	s.left, s.working = left+kept, TopicKey{}
-	if !ended {
-		return nil, throttled()
+	if o := s.Outbox(c.Report.Subscription); o != nil {
+		if j, ok := o.job(c.Report.Job); ok && j.Attempts == c.Report.Attempt {
+			left, kept := s.publishSteps(o.topic)
+			s.endInvocation(&at, o, j, &c, &left)
+			s.left = left + kept
+		}
 	}
+	s.working = TopicKey{}
 	return Done{}, nil
 }
 
-func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, left *int) (ended bool) {
+func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, left *int) {
 	var routes []failureRoute
 	var rejection Outcome
-	full := false
 	for _, m := range c.Messages {
 		if route, why := s.routeFailure(at, c, m, left); why != 0 {
-			rejection, full = cmp.Or(rejection, why), full || why == failureDestinationFull
+			rejection = cmp.Or(rejection, why)
 		} else {
 			routes = append(routes, route)
 		}
-	}
-	if full && len(routes) == 0 {
-		return false
 	}
 	sent := false
 	for i := range routes {
@@ -167,7 +152,6 @@ func (s *State) endInvocation(at *Moment, o *Outbox, j Job, c *EndInvocation, le
 	outcome := &s.events[len(s.events)-1] // added by either branch
 	outcome.DeadLettering = cmp.Or(outcome.DeadLettering, rejection)
 	s.drainTarget(at, o.topic, o.id)
-	return true
 }
 
 // failureRoute is a failure message with a destination that admits it.
@@ -204,25 +188,29 @@ func (s *State) routeFailure(at *Moment, c *EndInvocation, m FailureMessage, lef
 		return r, failureDestinationUnfit
 	case r.topic != nil && c.OfFailure:
 		return r, failureLoop
-	case r.topic != nil && s.isFullForFailures(at, r.topic):
+	case s.isFullForFailures(at, &r, to.Account != c.Report.Subscription.Topic.Account):
 		return r, failureDestinationFull
-	case to.Account != c.Report.Subscription.Topic.Account && isOverdrawn(at, to.Account):
-		return r, failureDestinationFull // the message would leave its publisher's quota, so nothing would throttle more
 	}
 	return r, 0
 }
 
-// isFullForFailures reports whether a topic's backlog is at a limit that protects memory. A topic without a backlog is
-// never full, because the waiting invocations could themselves keep the cluster at its limit.
-func (s *State) isFullForFailures(at *Moment, t *topic) bool {
-	if len(t.fanOuts) > 0 && s.isCongested(t) && s.holdsTooManyCopies(at, t) {
+// isFullForFailures reports whether a destination is at a limit that protects memory or, if it is in another account
+// than the failed event, far over a storage quota. Within an account, the quota throttles the publisher instead.
+func (s *State) isFullForFailures(at *Moment, r *failureRoute, foreign bool) bool {
+	t := r.topic
+	switch {
+	case foreign && isOverdrawn(at, r.queue.Account):
 		return true
+	case t == nil:
+		return foreign && hasExcess(at) && at.Excess.QueueExcess(r.queue.Account, r.queue.Name) >= maxOvershoot
+	case len(t.fanOuts) > 0 && s.isCongested(t) && s.holdsTooManyCopies(at, t):
+		return true // unlike a pending delivery, an unfinished fan-out keeps its record in memory
 	}
-	return t.jobs != nil && t.jobs.count > 0 && s.atJobLimit(at, t.key.Account, forAcceptedWork)
+	return t.called > 1 && s.atJobLimit(at, t.key.Account, forAcceptedWork) // a single delivery only replaces the failed one
 }
 
 // sendFailure reports whether the destination took the message. Like a dead-letter queue, it does so regardless of its
-// MaximumMessageSize, storage quotas and full outboxes, because the message replaces a pending delivery.
+// MaximumMessageSize, its own account's storage quotas and full outboxes, because the message replaces a pending delivery.
 func (s *State) sendFailure(at *Moment, r *failureRoute, left *int) bool {
 	size := Size(r.message.Text, r.message.Attributes)
 	if r.topic == nil {

@@ -28,38 +28,31 @@ func TestFailureMessagesCannotFillMemoryWithUnfinishedFanOuts(t *testing.T) {
 	for job := range uint64(limit + 1) {
 		at := b.entry()
 		at.Failures = allowingOutlet{}
-		_, _, err := b.state.Apply(at, sns.EndInvocation{
+		_, events, _ := b.state.Apply(at, sns.EndInvocation{
 			Report:   sns.Report{Subscription: key, Job: job + 1, Verdict: sns.HandlerError},
 			Messages: []sns.FailureMessage{{Destination: toTopic("failed"), Content: content}},
 		})
-		if (err == nil) != (job < limit) {
-			t.Fatalf("event %d: got %v, want only the first %d to be accepted", job+1, err, limit)
+		if e := events[len(events)-1]; (e.Kind == sns.FailureSent) != (job < limit) {
+			t.Fatalf("event %d: got %+v, want only the first %d to be accepted", job+1, e, limit)
 		}
-	}
-	if got := len(b.pending()); got != 1 {
-		t.Errorf("got %d pending deliveries, want the one that was throttled", got)
 	}
 }
 
-// endOverdue ends a pending invocation whose function has the failure topic "failed", and returns the outcome, which is zero if
-// the delivery stays pending.
+// endOverdue ends a pending invocation whose function has the failure topic "failed", and returns the outcome.
 func (b *buses) endOverdue(key sns.SubscriptionKey, job uint64) sns.Event {
 	at := b.entry()
 	at.Failures = allowingOutlet{}
-	_, events, err := b.state.Apply(at, sns.EndInvocation{
+	_, events, _ := b.state.Apply(at, sns.EndInvocation{
 		Report:   sns.Report{Subscription: key, Job: job, Verdict: sns.Overdue},
 		Messages: []sns.FailureMessage{{Destination: toTopic("failed"), Content: sns.AppendMessage(nil, &sns.Message{Text: []byte("x")})}},
 	})
-	if err != nil {
-		return sns.Event{}
-	}
 	return events[len(events)-1]
 }
 
-// The invocations alone exceed the limit here, so waiting until the cluster is below it would never end.
-func TestEventsWaitForAFailureTopicAtTheLimitOnPendingDeliveries(t *testing.T) {
-	const limit, subscribers, events = 10, 5, 40
+func TestFailureTopicObeysTheLimitOnPendingDeliveries(t *testing.T) {
+	const limit, subscribers = 100, 20
 	b := newBuses(t)
+	b.state.SetJobLimits(limit, limit)
 	to := target.ParseDestination(toTopic("failed"))
 	failed := sns.TopicKey{Account: to.Account, Name: to.Name}
 	b.must(sns.CreateTopic{Topic: failed})
@@ -67,28 +60,17 @@ func TestEventsWaitForAFailureTopicAtTheLimitOnPendingDeliveries(t *testing.T) {
 		b.must(sns.Subscribe{Topic: failed, Subscription: sns.SubscriptionID{1, byte(i)}, Protocol: sns.Lambda, Endpoint: toFunction(fmt.Sprint("g", i))})
 	}
 	b.put("bus", targetOf("t", toFunction("f")))
-	for range events {
+	for range limit / 2 {
 		b.must(eventsFor("bus", "e"))
 	}
-	b.state.SetJobLimits(limit, limit)
-	key, delivered := b.pending()[0].Subscription, 0
-	for next := uint64(1); next <= events; {
-		first := next
-		for next <= events && b.endOverdue(key, next).Kind == sns.FailureSent {
-			next++
-		}
-		if got := b.state.JobCount(); next == first || got > events+subscribers {
-			t.Fatalf("event %d: got %d sent and %d pending deliveries, want some, and at most %d", first, next-first, got, events+subscribers)
-		}
-		for _, c := range b.pending() {
-			if c.Subscription.Topic == failed {
-				b.must(sns.ReportAttempts{Reports: []sns.Report{{Subscription: c.Subscription, Job: c.Number, Verdict: sns.Succeeded}}})
-				delivered++
-			}
+	key, rejected := b.pending()[0].Subscription, 0
+	for job := range uint64(limit / 2) {
+		if e := b.endOverdue(key, job+1); e.Kind == sns.DeliveryFailed && strings.Contains(e.DeadLettering.String(), "is full") {
+			rejected++
 		}
 	}
-	if delivered != events*subscribers {
-		t.Errorf("got %d deliveries from the failure topic, want %d", delivered, events*subscribers)
+	if got := b.state.JobCount(); got > 2*limit+subscribers || got != (limit/2-rejected)*subscribers {
+		t.Errorf("got %d pending deliveries and %d rejections, want about %d, and the other events rejected", got, rejected, 2*limit)
 	}
 }
 

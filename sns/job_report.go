@@ -36,7 +36,6 @@ const (
 	Exhausted    // not attempted: the event exceeds the function's maximum age or retry attempts
 	Denied       // not attempted: the event expired while invoking the function was denied
 	Throttled    // not attempted: the event expired while the function's reserved concurrency was zero
-	Postponed    // not attempted: the event waits for capacity in the function's failure destination
 )
 
 // Target implements Command.
@@ -82,7 +81,7 @@ func (s *State) settle(at *Moment, r *Report) (steps int) {
 	if verdict > Overdue && at.Version < binding.Version {
 		verdict = Permanent // like any unknown verdict
 	}
-	if verdict == HandlerError || verdict == Postponed {
+	if verdict == HandlerError {
 		s.delayInvocation(at, o, j, r)
 		return 0
 	}

@@ -16,7 +16,7 @@ type targetState struct {
 	// transient means that the subscription exists only while it has pending deliveries, a pause, a running redrive or
 	// dead letters. It takes no part in fan-outs.
 	transient    bool
-	deadLettered bool  // the transient target has dead letters, so it is kept for a redrive
+	deadLettered bool          // the transient target has dead letters, so it is kept for a redrive
 	former       authorization // what the target had with its former function; see callsFormerFunction
 }
 

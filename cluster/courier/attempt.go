@@ -79,7 +79,7 @@ func (d *dispatcher) attempt(ctx context.Context, a *attempt) sns.Report {
 	if ctx.Err() != nil || !d.MayCall() {
 		return report
 	}
-	if d.endIfExhausted(ctx, a, &message, &report) {
+	if d.endIfExhausted(ctx, a, &message, report) {
 		return report
 	}
 	result := d.Send(ctx, a.request(&message))

@@ -62,15 +62,8 @@ func (d *dispatcher) endExpired(ctx context.Context) {
 func (d *dispatcher) endExpiredEvent(ctx context.Context, a *attempt) {
 	report := sns.Report{Subscription: a.Subscription, Job: a.Number, Attempt: a.Attempts, Verdict: a.verdict}
 	for reads := 1; ; reads++ {
-		var full bool
 		var err error
-		d.ending.Do(a.lane.account, a.callee.Name, func() { full, err = d.sendExpired(ctx, a, report) })
-		if full { // an expired event is ended again as soon as it is released, whenever it is due
-			ctxtime.Sleep(ctx, a.failures.minute)
-			report.Verdict = sns.Postponed
-			d.reports <- report
-			return
-		}
+		d.ending.Do(a.lane.account, a.callee.Name, func() { err = d.sendExpired(ctx, a, report) })
 		if err == nil {
 			d.release(report)
 			return
@@ -84,12 +77,12 @@ func (d *dispatcher) endExpiredEvent(ctx context.Context, a *attempt) {
 	}
 }
 
-// sendExpired returns the result of end, or an error if the event cannot be read.
-func (d *dispatcher) sendExpired(ctx context.Context, a *attempt, report sns.Report) (full bool, err error) {
+// sendExpired returns an error if the event cannot be read.
+func (d *dispatcher) sendExpired(ctx context.Context, a *attempt, report sns.Report) error {
 	message, err := d.render(a)
-	if err != nil || ctx.Err() != nil {
-		return false, err
+	if err == nil && ctx.Err() == nil {
+		f := failure{name: a.callee.Name, message: &message, at: d.Now(), condition: eventAgeExceeded, invocations: int(a.HandlerErrors)}
+		d.end(ctx, a.failures, &f, report)
 	}
-	f := failure{name: a.callee.Name, message: &message, at: d.Now(), condition: eventAgeExceeded, invocations: int(a.HandlerErrors)}
-	return d.end(ctx, a.failures, &f, report), nil
+	return err
 }

@@ -3,7 +3,6 @@ package courier
 import (
 	"cmp"
 	"context"
-	"errors"
 	"strings"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	"holdfast.internal/pure/clustertime"
 	"holdfast.internal/raftfsm"
 	"holdfast.internal/sns"
-	"holdfast.internal/sqs"
 )
 
 const (
@@ -68,9 +66,8 @@ func (p *failurePolicy) condition(handlerErrors int, at sns.Time) string {
 	return ""
 }
 
-// endIfExhausted ends an invocation that must not be attempted again, and reports whether it is one. It sets the
-// verdict of the report only if the event must wait.
-func (d *dispatcher) endIfExhausted(ctx context.Context, a *attempt, message *raftfsm.Rendered, report *sns.Report) bool {
+// endIfExhausted ends an invocation that must not be attempted again, and reports whether it is one.
+func (d *dispatcher) endIfExhausted(ctx context.Context, a *attempt, message *raftfsm.Rendered, report sns.Report) bool {
 	if a.failures == nil {
 		return false
 	}
@@ -78,11 +75,8 @@ func (d *dispatcher) endIfExhausted(ctx context.Context, a *attempt, message *ra
 	if f.condition = a.failures.condition(f.invocations, f.at); f.condition == "" {
 		return false
 	}
-	exhausted := *report
-	exhausted.Verdict = sns.Exhausted
-	if full := d.end(ctx, a.failures, &f, exhausted); full {
-		report.Verdict = sns.Postponed
-	}
+	report.Verdict = sns.Exhausted
+	d.end(ctx, a.failures, &f, report)
 	return true
 }
 
@@ -101,17 +95,16 @@ func (d *dispatcher) handlerFailed(ctx context.Context, a *attempt, message *raf
 	}
 }
 
-// end proposes the end of an invocation, and reports whether a failure destination is full. If the command fails, the
-// delivery stays pending, and is ended again later. The caller holds a slot meanwhile, which bounds the memory and the
-// rate of these commands.
-func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, report sns.Report) (full bool) {
+// end proposes the end of an invocation. If that fails, the delivery stays pending, and is ended again later. The caller
+// holds a slot meanwhile, which bounds the memory of these commands.
+func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, report sns.Report) {
 	c := sns.EndInvocation{Report: report, Event: f.message.Message.ID, OfFailure: f.message.Message.Failure}
 	var bodies [][]byte
 	add := func(destination string, m *sns.Message) {
 		if sns.Size(m.Text, m.Attributes) > sns.MaxLargeMessageSize {
 			m = f.original()
 		}
-		m.TraceHeader, m.Unfit = f.message.Message.TraceHeader, !sqs.ValidText(m.Text)
+		m.TraceHeader = f.message.Message.TraceHeader
 		c.Messages, bodies = append(c.Messages, sns.FailureMessage{Destination: destination}), append(bodies, sns.AppendMessage(nil, m))
 	}
 	if fn := p.function; fn != nil {
@@ -123,12 +116,8 @@ func (d *dispatcher) end(ctx context.Context, p *failurePolicy, f *failure, repo
 			add(fn.DeadLetterARN, f.deadLetter())
 		}
 	}
-	outcome, err := d.ProposeWithBodies(ctx, c, bodies)
-	if err = cmp.Or(err, outcome.Err); err == nil {
-		return false
+	if outcome, err := d.ProposeWithBodies(ctx, c, bodies); cmp.Or(err, outcome.Err) != nil {
+		d.Logger.Debug("cannot record the failure of an invocation", "err", cmp.Or(err, outcome.Err))
+		ctxtime.Sleep(ctx, endRetry)
 	}
-	d.Logger.Debug("cannot record the failure of an invocation", "err", err)
-	ctxtime.Sleep(ctx, endRetry)
-	rejection, ok := errors.AsType[*sns.Error](outcome.Err)
-	return ok && rejection.Code == sns.Throttling
 }

@@ -16,6 +16,7 @@ import (
 
 	eventtypes "github.com/aws/aws-sdk-go-v2/service/eventbridge/types"
 	awssns "github.com/aws/aws-sdk-go-v2/service/sns"
+	snstypes "github.com/aws/aws-sdk-go-v2/service/sns/types"
 	awssqs "github.com/aws/aws-sdk-go-v2/service/sqs"
 
 	"holdfast.internal/cluster"
@@ -290,12 +291,20 @@ func TestFailureDestinationTakesAnEventOfAnySize(t *testing.T) {
 		if got := *n.client().wantOne("small").Body; got != text {
 			n.T.Errorf("got %d bytes, want the message as it was published", len(got))
 		}
-		n.expectAccounted(2, 0, 0)
+
+		attributes := map[string]snstypes.MessageAttributeValue{}
+		for i := range sns.MaxQueueAttributes + 1 {
+			attributes[fmt.Sprint("a", i)] = snstypes.MessageAttributeValue{DataType: new("String"), StringValue: new("v")}
+		}
+		n.Must(n.SNS.Publish(n.T.Context(), &awssns.PublishInput{TopicArn: new(sourceTopic), Message: new(text[1000:]), MessageAttributes: attributes}))
+		time.Sleep(settleTime)
+		expectParts(n.T, *n.client().wantOne("small").Body, `"a10" : {`)
+		n.expectAccounted(3, 0, 0)
 	})
 }
 
-func TestEventsWaitForTheFullFailureQueueOfAnotherAccount(t *testing.T) {
-	for name, config := range map[string]function.EventInvoke{"handler error": {MaxRetries: new(0)}, "expiry": {MaxAgeSeconds: new(60)}} {
+func TestFailureMessagesObeyTheQuotasOfAnotherAccount(t *testing.T) {
+	for name, quotas := range map[string]iam.StorageQuotas{"account": {Messages: 1}, "queue": {QueueMessages: 1}} {
 		runDenyNode(t, name, raftfsm.StateVersion, func(n *denyNode) {
 			n.set("access", "open")
 			n.commit(iam.Update{Changes: []iam.Change{iam.CreateAccount{ID: otherAccount}}})
@@ -304,21 +313,15 @@ func TestEventsWaitForTheFullFailureQueueOfAnotherAccount(t *testing.T) {
 			for range 1010 { // further over the quota than accepted work may go
 				n.Must(other.SendMessage(n.T.Context(), &awssqs.SendMessageInput{QueueUrl: full, MessageBody: new("m")}))
 			}
-			n.commit(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: otherAccount, Quotas: iam.StorageQuotas{Messages: 1}}}})
-			n.subscribeThrowing(sourceTopic, "")
-			config.OnFailure = "arn:aws:sqs:us-east-1:" + otherAccount + ":full"
-			n.defineThrowing("", config)
+			n.subscribeThrowing(sourceTopic, spareQueue)
+			n.defineThrowing("", function.EventInvoke{MaxRetries: new(0), OnFailure: "arn:aws:sqs:us-east-1:" + otherAccount + ":full"})
 			n.publishToSource()
-			time.Sleep(allRetries)
-			n.expectAccounted(1, 1, 0)
-			n.Expect("GET /topics/"+account+"/source/subscriptions", "failure destination is full")
-			n.Must(other.PurgeQueue(n.T.Context(), &awssqs.PurgeQueueInput{QueueUrl: full}))
-			time.Sleep(allRetries)
-			n.expectAccounted(0, 0, 0)
-			received, err := other.ReceiveMessage(n.T.Context(), &awssqs.ReceiveMessageInput{QueueUrl: full, MaxNumberOfMessages: 10})
-			if err != nil || len(received.Messages) != 1 {
-				n.T.Errorf("got %+v, %v; want one record", received, err)
-			}
+			time.Sleep(settleTime)
+			n.expectMessages(spareQueue, 0)
+			n.commit(iam.Update{Changes: []iam.Change{iam.SetStorageQuotas{ID: otherAccount, Quotas: quotas}}})
+			n.publishToSource()
+			time.Sleep(settleTime)
+			n.expectMessages(spareQueue, 1)
 		})
 	}
 }
