@@ -192,7 +192,7 @@ func (d *dispatcher) look(v *view, l *lane) {
 }
 
 // next is like lane.next, but first reports the jobs that have reached their age limit as overdue. It never returns
-// such a job, nor one whose function is denied or held, and a time in the future is no later than the next job's age
+// such a job, nor one whose function is denied or throttled, and a time in the future is no later than the next job's age
 // limit.
 func (d *dispatcher) next(v *view, l *lane, o *sns.Outbox) (number uint64, at sns.Time) {
 	if o != nil && l.isOutdated(v, o) {

@@ -10,7 +10,7 @@
 // shares of the total concurrency: one for healthy subscriptions, and a capped one for failing subscriptions, so that
 // dead endpoints cannot starve the rest. All levels are served round-robin, and each account has slots of its own on
 // top of both limits, so that its hanging endpoints cannot stall another account (endpoint.go). Functions also need a
-// slot of a limit shared with other workers (function_slots.go). A lane whose function is denied or held queues nowhere
+// slot of a limit shared with other workers (function_slots.go). A lane whose function is denied or throttled queues nowhere
 // until that changes (functions.go).
 //
 // One goroutine serves all these queues (dispatcher.go), so a waiting job costs neither a goroutine nor a timer. Each

@@ -156,7 +156,7 @@ func (fs *functions) blockedUntil(v *view, l *lane) sns.Time {
 	switch {
 	case c == nil:
 		return 0
-	case c.Held():
+	case c.Throttled():
 		c.blocked = sns.Throttled
 		return v.now.Add(deniedFor)
 	case !c.HasURL() || !fs.directory.Enforced(): // the attempt reports a missing URL

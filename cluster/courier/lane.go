@@ -39,7 +39,7 @@ type lane struct {
 	waitingSince sns.Time        // since when the lane is queued with no attempt running; otherwise 0
 	waits        waits
 	createdAt    sns.Time
-	blockedAt    sns.Time     // when the function was last found denied or held
+	blockedAt    sns.Time     // when the function was last found denied or throttled
 	usedAt       sns.Time     // when a job was last released
 	warnedAt     atomic.Int64 // cluster time of the last warning; the only field that attempt goroutines use
 }

@@ -25,7 +25,7 @@ func (s *server) invocationProblem(key sns.SubscriptionKey, p sns.Protocol, endp
 			problem = denial.String()
 		case !f.HasURL():
 			problem = "the function has no URL"
-		case f.Held():
+		case f.Throttled():
 			problem = "the function's reserved concurrency is 0"
 		}
 	})

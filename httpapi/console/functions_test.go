@@ -43,7 +43,7 @@ func TestCreatedFunctionShowsWhatAppliesAndCanBeDeleted(t *testing.T) {
 	s.apply(raftfsm.SetSetting{Name: "access", Value: "enforce"})
 	s.skip(time.Minute)
 	list := s.get("/functions").want(200, "http://ship.fn:80", "http://{name}.fn:80", "pattern *").lacks("sesame")
-	shown := s.click(list, "ship").want(200, "7 s", "(0 reserved)", "<dd>0 after a handler error", "Runtime", "function-held", "<code>sns.amazonaws.com</code>",
+	shown := s.click(list, "ship").want(200, "7 s", "(0 reserved)", "<dd>0 after a handler error", "Runtime", "function-throttled", "<code>sns.amazonaws.com</code>",
 		"as shipper", "Dead letters go to queue failed: <strong>denied", "Dead letters go to topic news").lacks("sesame")
 	s.click(shown, "team/shipper").want(200, "Trust policy")
 	s.get(failed.page + "/delete").says("function ship sends failed events to it")

@@ -228,8 +228,8 @@ func TestZeroConcurrencyHoldsDeliveries(t *testing.T) {
 		n.putEvent()
 		n.send()
 		n.expectCalls(0)
-		n.expectReported("function-held", "mapping-stalled")
-		n.Expect("GET /functions", `"held":true`, `"stall":"held"`)
+		n.expectReported("function-throttled", "mapping-stalled")
+		n.Expect("GET /functions", `"throttled":true`, `"stall":"throttled"`)
 		n.putGuarded(func(f *function.Function) { f.ReservedConcurrency = new(1) })
 		n.expectCalls(3)
 

@@ -319,7 +319,7 @@ tests:
       - *ready
       - {series: 'holdfast_events_findings{job="holdfast",instance="n1",account="1",resource="default/a",kind="target-paused"}', values: 1+0x20}
       - {series: 'holdfast_scheduler_findings{job="holdfast",instance="n1",account="1",resource="default/b",kind="schedule-overdue"}', values: 1+0x20}
-      - {series: 'holdfast_lambda_findings{job="holdfast",instance="n1",account="1",resource="f",kind="function-held"}', values: 1+0x20}
+      - {series: 'holdfast_lambda_findings{job="holdfast",instance="n1",account="1",resource="f",kind="function-throttled"}', values: 1+0x20}
     promql_expr_test:
       - {expr: *fired, eval_time: 1m}
       - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastTargetTrouble",severity="warning"}', value: 3}]}

@@ -56,8 +56,8 @@ func (f *Function) Key() function.Key {
 // HasURL reports whether an entry of the lambda setting serves the function.
 func (f *Function) HasURL() bool { return f.Entry.Entry != "" }
 
-// Held reports whether the function's reserved concurrency is zero, so that nothing may invoke it.
-func (f *Function) Held() bool {
+// Throttled reports whether the function's reserved concurrency is zero, so that nothing may invoke it.
+func (f *Function) Throttled() bool {
 	return f.Definition != nil && f.Definition.ReservedConcurrency != nil && *f.Definition.ReservedConcurrency == 0
 }
 

@@ -125,7 +125,7 @@ func stalled(m lambda.Mapping, stats lambdaworker.MappingStats, now sqs.Time) (t
 		cause = "the queue does not exist. Create the queue again, or delete the mapping."
 	case stats.Stall == lambdaworker.StallNoURL:
 		cause = "the function has no URL. Bind it to one (holdfast function bind), or delete the mapping."
-	case stats.Stall == lambdaworker.StallHeld:
+	case stats.Stall == lambdaworker.StallThrottled:
 		cause = "the function's reserved concurrency is zero. Messages stay in the queue until it is raised or removed."
 	case stats.Stall == lambdaworker.StallUnreachable && now.Sub(since) >= unreachableTimeout:
 		cause = "the function is unreachable. Messages stay in the queue, and the mapping resumes when the function responds."

@@ -45,8 +45,8 @@ func (s *service) addFlow(b *flow.Builder, facts *trouble.Facts) {
 func (s *service) addCreated(b *flow.Builder, facts *trouble.Facts, box flow.Box, f *invocation.Function) {
 	if box.AddRole(f.Definition.RoleARN); !f.HasURL() {
 		box.Note = "no URL"
-	} else if f.Held() {
-		box.Note = string(lambdaworker.StallHeld)
+	} else if f.Throttled() {
+		box.Note = string(lambdaworker.StallThrottled)
 	}
 	b.AddBox(box)
 	for _, to := range s.failureDestinations(f.Definition, facts.Now) {

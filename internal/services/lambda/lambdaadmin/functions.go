@@ -126,8 +126,8 @@ func summarize(d *invocation.Directory, f *invocation.Function, urls binding.Tab
 	if f.Entry.Pattern {
 		summary.URL = binding.Expand(summary.URL, f.Account, f.Key().Name)
 	}
-	if f.Held() {
-		summary.Concurrency, summary.Held = 0, true
+	if f.Throttled() {
+		summary.Concurrency, summary.Throttled = 0, true
 	}
 	return summary
 }

@@ -54,7 +54,7 @@ func showFunction(account, name string, site trouble.Site) string {
 // cannot be kept.
 func (s *service) invocationProblems(d *invocation.Directory, facts *trouble.Facts) (problems []trouble.Problem) {
 	for _, created := range d.Created {
-		if f := d.Named(created.Account, created.Name); f.Held() || !f.HasURL() {
+		if f := d.Named(created.Account, created.Name); f.Throttled() || !f.HasURL() {
 			problems = append(problems, unusable(&f))
 		}
 		problems = append(problems, s.destinationProblems(created, facts)...)
@@ -78,7 +78,7 @@ func (s *service) invocationProblems(d *invocation.Directory, facts *trouble.Fac
 
 func unusable(f *invocation.Function) trouble.Problem {
 	key := f.Key()
-	p := trouble.Problem{Kind: "function-held", Severity: trouble.Warning, Subject: functionSubject(key)}
+	p := trouble.Problem{Kind: "function-throttled", Severity: trouble.Warning, Subject: functionSubject(key)}
 	p.Describe = func(site trouble.Site) (string, string) {
 		return "The function's reserved concurrency is zero, so its deliveries wait. They fail at their maximum age, or after 23 days. " +
 			"Raise the concurrency, or remove it (aws lambda delete-function-concurrency).", showFunction(key.Account, key.Name, site)

@@ -21,9 +21,9 @@ type Function struct {
 	URL         string `json:"url,omitempty"`     // shown only to the operator, with the password masked
 	TimeoutMS   int64  `json:"timeout_ms"`        // timeout of an invocation by a mapping
 	Concurrency int    `json:"concurrency"`
-	Entry       string `json:"entry,omitempty"`   // the entry of the lambda setting that serves it; omitted if it has no URL
-	Created     bool   `json:"created,omitempty"` // CreateFunction has defined it
-	Held        bool   `json:"held,omitempty"`    // its reserved concurrency is zero, so deliveries wait
+	Entry       string `json:"entry,omitempty"`     // the entry of the lambda setting that serves it; omitted if it has no URL
+	Created     bool   `json:"created,omitempty"`   // CreateFunction has defined it
+	Throttled   bool   `json:"throttled,omitempty"` // its reserved concurrency is zero, so deliveries wait
 }
 
 // Status says for display what the function is, or why nothing invokes it.
@@ -33,8 +33,8 @@ func (f Function) Status() string {
 		return "URL only"
 	case f.Entry == "":
 		return "unbound"
-	case f.Held:
-		return "held (reserved concurrency is 0)"
+	case f.Throttled:
+		return "throttled (reserved concurrency is 0)"
 	}
 	return "created"
 }
@@ -121,7 +121,7 @@ type Statistics struct {
 	Failed   uint64 `json:"failed"`
 	Deleted  uint64 `json:"deleted"`
 
-	Stall       string   `json:"stall,omitempty"` // no-url, no-queue, denied, held or unreachable
+	Stall       string   `json:"stall,omitempty"` // no-url, no-queue, denied, throttled or unreachable
 	LastFailure *Failure `json:"last_failure"`
 }
 

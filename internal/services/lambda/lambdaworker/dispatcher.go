@@ -115,8 +115,8 @@ func (d *dispatcher) delay() (time.Duration, sqs.ReceiveStatus) {
 	case !d.function.hasURL:
 		m.setStall(StallNoURL, node.Now())
 		return untilWoken, q
-	case d.function.held:
-		m.setStall(StallHeld, node.Now())
+	case d.function.throttled:
+		m.setStall(StallThrottled, node.Now())
 		return untilWoken, q
 	case !exists:
 		m.setStall(StallNoQueue, node.Now())
@@ -179,5 +179,5 @@ func (d *dispatcher) mayCall() bool {
 		current, _ = lambda.Lookup(v, d.Key)
 		f = invocation.DirectoryOf(v).Find(d.Invoker(), d.function.arn)
 	})
-	return current.Revision == d.Revision && f.Callee == d.function.callee && !f.Held() && d.poller.node.MayAct() && !d.isDenied()
+	return current.Revision == d.Revision && f.Callee == d.function.callee && !f.Throttled() && d.poller.node.MayAct() && !d.isDenied()
 }

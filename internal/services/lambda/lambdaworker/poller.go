@@ -94,10 +94,10 @@ type config struct {
 
 type function struct {
 	delivery.FunctionLimits
-	callee       binding.Callee
-	arn          string
-	statsName    string // key in Stats.Functions
-	hasURL, held bool
+	callee            binding.Callee
+	arn               string
+	statsName         string // key in Stats.Functions
+	hasURL, throttled bool
 }
 
 func (p *Poller) readConfigs() map[lambda.Key]config {
@@ -108,7 +108,7 @@ func (p *Poller) readConfigs() map[lambda.Key]config {
 	for _, m := range mappings {
 		arn := m.FunctionARN(directory.Settings.ARNs())
 		f := directory.Find(m.Invoker(), arn)
-		configs[m.Key] = config{m, function{f.FunctionLimits, f.Callee, arn, directory.Label(&f), f.HasURL(), f.Held()}}
+		configs[m.Key] = config{m, function{f.FunctionLimits, f.Callee, arn, directory.Label(&f), f.HasURL(), f.Throttled()}}
 	}
 	return configs
 }

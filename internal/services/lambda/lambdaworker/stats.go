@@ -43,7 +43,7 @@ const (
 	StallUnreachable Stall = "unreachable"
 	StallNoQueue     Stall = "no-queue"
 	StallDenied      Stall = "denied"
-	StallHeld        Stall = "held" // the function's reserved concurrency is zero
+	StallThrottled   Stall = "throttled" // the function's reserved concurrency is zero
 )
 
 const (
