@@ -110,6 +110,23 @@ func TestIdentitiesKeepAnAccountWithResources(t *testing.T) {
 	}
 }
 
+func TestIdentitiesKeepAnAccountThatAFunctionSettingNames(t *testing.T) {
+	m := newTestMachine(t)
+	for _, c := range []struct{ setting, name, value string }{
+		{"lambda", "*", "http://a.test/{name}"}, {"lambda-timeout", "f", "5s"}, {"lambda-concurrency", "f:live", "2"},
+	} {
+		entry, others := shopAccount+"/"+c.name, "999999999999/f="+c.value+","+shopAccount+"="+c.value
+		m.must(updateOf(iam.CreateAccount{ID: shopAccount}))
+		m.must(SetSetting{Name: c.setting, Value: others + "," + entry + "=" + c.value})
+		o := m.do(updateOf(iam.DeleteAccount{ID: shopAccount}))
+		if e, ok := errors.AsType[*iam.Error](o.Err); !ok || e.Reason != iam.ReasonAccountHasEntries || e.Args[1] != entry {
+			t.Fatalf("%s: got %v, want a rejection that names %s", c.setting, o.Err, entry)
+		}
+		m.must(SetSetting{Name: c.setting, Value: others})
+		m.must(updateOf(iam.DeleteAccount{ID: shopAccount}))
+	}
+}
+
 func TestIdentitiesNeedVersion3(t *testing.T) {
 	m := replay(t, "testdata/logs/v2.log")
 	if err := m.InForce(iam.Update{}); !errors.Is(err, ErrNotInForce) {
@@ -132,5 +149,19 @@ func TestRewritingARolesPolicyIsGrowthOnlyIfItIsLarger(t *testing.T) {
 				t.Errorf("%T with %q: got %+v", c, document, got)
 			}
 		}
+	}
+}
+
+func TestUpdateOfARoleGrowsByTheSumOfItsChanges(t *testing.T) {
+	m := newTestMachine(t)
+	put := func(name string) iam.Change {
+		return iam.PutRolePolicy{Account: shopAccount, Role: "job", Policy: name, Document: "{}"}
+	}
+	m.must(updateOf(iam.CreateAccount{ID: shopAccount}, iam.CreateRole{Account: shopAccount, Role: "job", Trust: "{}"}, put("old")))
+	if m.Grows(updateOf(put("new"), iam.DeleteRolePolicy{Account: shopAccount, Role: "job", Policy: "old"})) {
+		t.Error("renaming a policy grows")
+	}
+	if !m.Grows(updateOf(put("new"))) || !m.Grows(updateOf(put("old"), iam.CreateUser{Account: shopAccount, User: "u"})) {
+		t.Error("a new policy or user does not grow")
 	}
 }
