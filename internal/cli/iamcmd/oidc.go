@@ -28,7 +28,7 @@ func (c *oidcList) Run(out *cmdutil.Console) error {
 	}
 	lines := []string{row("issuer", "audiences", "keys")}
 	for _, p := range providers {
-		keys := "discovered"
+		keys := "by discovery (each node logs its failures)"
 		if len(p.StoredKeys) > 0 {
 			keys = "stored: " + strings.Join(p.StoredKeys, " ")
 		}

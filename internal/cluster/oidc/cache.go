@@ -26,6 +26,7 @@ type Source struct {
 	Fetch   Fetch
 	Elapsed func() time.Duration // a monotonic clock
 	Logger  *slog.Logger
+	CA      string // the certificates that Fetch trusts; what was discovered under others is forgotten
 }
 
 // Cache holds the keys that a node has discovered. These depend only on the issuer's URL, so all accounts share them.
@@ -38,62 +39,87 @@ type Cache struct {
 
 type issuer struct {
 	account string // the first account that needed it
+	ca      string // Source.CA
 	keys    []iam.OIDCKey
 	err     *DiscoveryError // of the last discovery
 	running chan struct{}   // closed when the current discovery ends; nil if there is none
 
 	retryAt, refreshAt, dropAt, usedAt time.Duration
+
+	// The creation time of the newest provider that existed when the last discovery began, and when that of keys began.
+	triedFor, keysFor iam.Time
+}
+
+// keysOf returns the keys unless they may be older than p, so that re-creating a provider withdraws them.
+func (e *issuer) keysOf(p *iam.OIDCProvider) []iam.OIDCKey {
+	if p.Created > e.keysFor {
+		return nil
+	}
+	return e.keys
 }
 
 // Keys returns the published keys with which to verify a token of provider p. It waits for a discovery only if the token
-// names an unknown key, or if the keys are due for a refresh and the issuer is not known to be down.
+// is not signed by a known key, or if the keys are due for a refresh and the issuer is not known to be down.
 func (c *Cache) Keys(ctx context.Context, from Source, p *iam.OIDCProvider, t *Token) ([]iam.OIDCKey, error) {
 	url, now := "https://"+strings.TrimSuffix(p.Name, "/"), from.Elapsed()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e := c.entry(url, p.Account, now)
+	e := c.entry(url, p.Account, from.CA, now)
 	if e == nil {
 		return nil, errBusy
 	}
 	if e.usedAt = now; now >= e.dropAt {
 		e.keys = nil
 	}
-	known := t.keyAmong(e.keys) != nil
+	keys := e.keysOf(p)
+	c.mu.Unlock()
+	_, err := t.payload(keys)
+	c.mu.Lock()
+	known := err == nil
 	if known && now < e.refreshAt {
 		return e.keys, nil
 	}
-	if e.running == nil && now >= e.retryAt {
+	for e.running != nil && p.Created > e.triedFor {
+		c.await(e.running)
+	}
+	if e.running == nil && (now >= e.retryAt || p.Created > e.triedFor) {
 		if c.running[p.Account] < maxRunning {
 			c.running[p.Account]++
-			e.running = make(chan struct{})
+			e.running, e.triedFor = make(chan struct{}), max(e.triedFor, p.Created)
 			go c.refresh(ctx, from, url, p.Account, e)
 		} else if !known {
 			return nil, errBusy
 		}
 	}
-	if running := e.running; running != nil && (!known || e.err == nil) {
-		c.mu.Unlock()
-		<-running // ends with ctx, or after discoveryTimeout
-		c.mu.Lock()
+	if e.running != nil && (!known || e.err == nil) {
+		c.await(e.running)
 	}
-	if e.err != nil && t.keyAmong(e.keys) == nil {
+	if keys = e.keysOf(p); e.err != nil && t.keyAmong(keys) == nil {
 		return nil, e.err
 	}
-	return e.keys, nil
+	return keys, nil
+}
+
+// await releases mu until a discovery ends, which it does with its context or after discoveryTimeout.
+func (c *Cache) await(running chan struct{}) {
+	c.mu.Unlock()
+	<-running
+	c.mu.Lock()
 }
 
 func (c *Cache) refresh(ctx context.Context, from Source, url, account string, e *issuer) {
 	keys, err := discover(ctx, from.Fetch, url)
+	log := from.Logger.With("provider", strings.TrimPrefix(url, "https://"), "account", account) // logs hide the path of a URL
 	if err != nil {
-		from.Logger.Warn("cannot retrieve the keys of an OIDC provider", "issuer", url, "cause", err.detail)
+		log.Warn("cannot retrieve the keys of an OIDC provider", "cause", err.detail)
 	} else if len(keys) == 0 {
-		from.Logger.Warn("an OIDC provider publishes no usable RSA or ECDSA key", "issuer", url)
+		log.Warn("an OIDC provider publishes no usable RSA or ECDSA key")
 	}
 	now := from.Elapsed()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err == nil {
-		e.keys, e.refreshAt, e.dropAt = keys, now+refreshAfter, now+keepFor
+		e.keys, e.keysFor, e.refreshAt, e.dropAt = keys, e.triedFor, now+refreshAfter, now+keepFor
 	}
 	if c.running[account]--; c.running[account] == 0 {
 		delete(c.running, account)
@@ -103,12 +129,15 @@ func (c *Cache) refresh(ctx context.Context, from Source, url, account string, e
 }
 
 // entry finds or adds an issuer. It returns nil if there is no room.
-func (c *Cache) entry(url, account string, now time.Duration) *issuer {
+func (c *Cache) entry(url, account, ca string, now time.Duration) *issuer {
 	if c.issuers == nil {
 		c.issuers, c.running = map[string]*issuer{}, map[string]int{}
 	}
+	if e := c.issuers[url]; e != nil && e.ca != ca {
+		delete(c.issuers, url)
+	}
 	if c.issuers[url] == nil && c.running[account] < maxRunning && (len(c.issuers) < maxIssuers || c.evict()) {
-		c.issuers[url] = &issuer{account: account, retryAt: now}
+		c.issuers[url] = &issuer{account: account, ca: ca, retryAt: now}
 	}
 	return c.issuers[url]
 }

@@ -26,6 +26,7 @@ type world struct {
 	failure  delivery.Result
 	claimed  string // the issuer in the configuration, if it is not the true one
 	attempts int
+	ca       string
 }
 
 func inWorld(t *testing.T, test func(*world)) {
@@ -53,7 +54,7 @@ func (w *world) fetch(ctx context.Context, address string, _ int) ([]byte, deliv
 
 func (w *world) verify(p *iam.OIDCProvider, key testissuer.Key) error {
 	token, _ := Parse(key.Token("https://"+p.Name, now, nil, nil))
-	source := Source{w.fetch, func() time.Duration { return time.Since(w.start) }, slog.New(slog.DiscardHandler)}
+	source := Source{w.fetch, func() time.Duration { return time.Since(w.start) }, slog.New(slog.DiscardHandler), w.ca}
 	keys, err := w.cache.Keys(w.Context(), source, p, token)
 	if err == nil {
 		_, err = token.Verify(keys, clientIDs, now)
@@ -92,7 +93,6 @@ func TestUnknownKeysCauseOneDiscoveryAMinute(t *testing.T) {
 		w.key = second
 		w.expect(second, forged, 0, 1)
 		time.Sleep(time.Minute)
-		w.expect(testissuer.ECDSA("first"), forged, 0, 1)
 		flood()
 		w.expect(first, passes, 0, 2) // it does not wait with the junk
 		w.expect(second, passes, time.Second, 2)
@@ -176,5 +176,48 @@ func TestSlowIssuersOfOneAccountDoNotLockOutAnother(t *testing.T) {
 			w.Error(err)
 		}
 		flood.Wait()
+	})
+}
+
+func TestWrongSignaturesCauseOneDiscoveryAMinute(t *testing.T) {
+	inWorld(t, func(w *world) {
+		old := w.key
+		w.expect(old, passes, time.Second, 1)
+		w.key = testissuer.ECDSA("first") // another key under the same ID
+		w.expect(w.key, forged, 0, 1)
+		time.Sleep(time.Minute)
+		w.expect(w.key, passes, time.Second, 2)
+		w.expect(old, forged, 0, 2)
+	})
+}
+
+func TestNewProviderUsesNoKeysFromBeforeItsCreation(t *testing.T) {
+	inWorld(t, func(w *world) {
+		old, recreated := w.key, *provider
+		w.expect(old, passes, time.Second, 1)
+		w.failure = delivery.Result{Cause: delivery.TLSFailed}
+		recreated.Created++
+		for range 2 {
+			if err := w.verify(&recreated, old); err == nil {
+				w.Error("a key from before the creation was accepted")
+			}
+		}
+		w.expect(old, passes, 0, 2) // an older provider, as in another account, keeps its keys
+
+		w.failure, w.key = delivery.Result{}, testissuer.ECDSA("second")
+		recreated.Created++
+		if withdrawn, current := w.verify(&recreated, old), w.verify(&recreated, w.key); withdrawn == nil || current != nil || w.attempts != 3 {
+			w.Errorf("got %v and %v after %d discoveries, want only the current key to pass after 3", withdrawn, current, w.attempts)
+		}
+	})
+}
+
+func TestChangingTheCAForgetsKeysAndErrors(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.expect(w.key, passes, time.Second, 1)
+		w.ca, w.failure = "wrong", delivery.Result{Cause: delivery.TLSFailed}
+		w.expect(w.key, "TLS", time.Second/2, 2)
+		w.ca, w.failure = "right", delivery.Result{}
+		w.expect(w.key, passes, time.Second, 3)
 	})
 }

@@ -81,11 +81,7 @@ type Identity struct {
 // Verify checks the token against the keys and client IDs of its provider. It reports nothing about the claims unless
 // the signature is valid, and checks the signature with at most one key, so that a forgery costs little.
 func (t *Token) Verify(keys []iam.OIDCKey, clientIDs []string, now time.Time) (Identity, error) {
-	var key jose.JSONWebKey
-	if found := t.keyAmong(keys); found == nil || key.UnmarshalJSON([]byte(found.JWK)) != nil {
-		return Identity{}, ErrSignature
-	}
-	payload, err := t.signed.Verify(key.Key)
+	payload, err := t.payload(keys)
 	if err != nil {
 		return Identity{}, ErrSignature
 	}
@@ -102,6 +98,15 @@ func (t *Token) Verify(keys []iam.OIDCKey, clientIDs []string, now time.Time) (I
 		return Identity{}, ErrTags
 	}
 	return Identity{c.Subject, audiences}, nil
+}
+
+// payload returns the token's payload if one of keys has signed it.
+func (t *Token) payload(keys []iam.OIDCKey) ([]byte, error) {
+	var key jose.JSONWebKey
+	if found := t.keyAmong(keys); found == nil || key.UnmarshalJSON([]byte(found.JWK)) != nil {
+		return nil, ErrSignature
+	}
+	return t.signed.Verify(key.Key)
 }
 
 // keyAmong returns the key that the token names, or nil. Key IDs are optional only in a set with a single key (OpenID

@@ -82,4 +82,4 @@ class WebIdentity(unittest.TestCase):
             self.create_queue(exp=1)
         self.assertRegex(holdfast("oidc", "list"), f"https://{PROVIDER} +sts.amazonaws.com +stored: k1")
         holdfast("oidc", "remove-keys", f"https://{PROVIDER}")
-        self.assertIn("discovered", holdfast("oidc", "list"))
+        self.assertIn("by discovery", holdfast("oidc", "list"))

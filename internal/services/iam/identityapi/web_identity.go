@@ -150,7 +150,8 @@ func webTokenError(err error, account string) error {
 	case errors.Is(err, oidc.ErrExpired):
 		return errExpiredToken.With(message)
 	case errors.Is(err, oidc.ErrSignature):
-		message += " Check the account in RoleArn, and compare the token's iss and kid with the output of holdfast oidc list --account " + account + "."
+		message += " Check the account in RoleArn, and compare the token's iss and kid with the output of holdfast oidc list --account " + account +
+			". If keys are found by discovery, a new one can take a minute to work."
 	case errors.Is(err, oidc.ErrAudience):
 		message += " Request a token for a client ID that holdfast oidc list shows, or add its aud with aws iam add-client-id-to-open-id-connect-provider."
 	}
