@@ -2,6 +2,7 @@ package identityapi
 
 import (
 	"errors"
+	"net/http"
 	"strings"
 
 	"holdfast.internal/cluster/keyring"
@@ -22,6 +23,11 @@ func IAM() *awsapi.Service {
 		actions = append(actions, awsapi.Action{Name: a.Name, Run: run, Rule: awsapi.OnNothing, Output: a.Output, InProcess: inProcess})
 	}
 	s := newService("iam", iamapi.Version, iamapi.Namespace, actions)
+	s.Conditions = map[awsapi.Condition]awsapi.Error{awsapi.Overloaded: {
+		Code: "Throttling", Type: awsapi.GenericTypes + "ThrottlingException", Status: http.StatusBadRequest,
+		Message: "The request was throttled because the cluster is overloaded or low on memory or disk space. Try again. " +
+			"To lock a role out meanwhile, attach AWSDenyAll, or replace a policy with one that is no larger.",
+	}}
 	s.Code, s.Message = shapeOf, errorMessage
 	s.AuditParameters, s.AuditResults = auditParameters, []string{"Arn", "AccessKeyId", "VersionId", "OpenIDConnectProviderArn"}
 	return s
