@@ -24,6 +24,9 @@ type shortage struct {
 	// acceptedPending is the size of unsaved bodies, in bytes, at which already accepted work must wait too. It is a
 	// threshold rather than a flag because bodies grow too fast to be checked only at each gauge reading.
 	acceptedPending int64
+	// room is the reading.room that a majority of the disks have, and unsaved the size of unsaved bodies that it includes.
+	// Admission updates both between readings, for the same reason.
+	room, unsaved int64
 }
 
 // admission applies backpressure to state-growing commands before they are proposed. New work waits in FIFO order.
@@ -31,12 +34,13 @@ type shortage struct {
 type admission struct {
 	pending func() int64 // returns the bytes of bodies not yet in a snapshot
 
-	mu      sync.Mutex
-	held    int64
-	waiting list.List // of *hold
-	short   shortage
-	closed  bool
-	refused uint64
+	mu       sync.Mutex
+	held     int64
+	accepted int64     // bytes of already accepted work that are admitted but not yet completed
+	waiting  list.List // of *hold
+	short    shortage
+	closed   bool
+	refused  uint64
 }
 
 // hold is a state-growing command that is waiting for admission.
@@ -74,13 +78,38 @@ func (a *admission) admit(ctx context.Context, expired <-chan time.Time, size in
 func (a *admission) holdsAccepted() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.pending() >= a.short.acceptedPending
+	return !a.fitsAccepted()
 }
 
-// admitAccepted is like admit, for already accepted work. It reserves no bytes, because the leader's workers bound
-// their own proposals: one at a time, except for the courier's failure messages, which each hold one of its slots.
-func (a *admission) admitAccepted(ctx context.Context, expired <-chan time.Time) error {
-	for a.holdsAccepted() {
+// fitsAccepted reports whether already accepted work may continue. Each byte of a body needs two on disk, one in the log
+// and one in a snapshot. The caller holds mu.
+func (a *admission) fitsAccepted() bool {
+	pending := a.pending()
+	a.short.room -= 2 * max(pending-a.short.unsaved, 0)
+	a.short.unsaved = pending
+	return pending < a.short.acceptedPending && a.short.room >= 2*a.accepted
+}
+
+func (a *admission) reserveAccepted(size int64) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if !a.fitsAccepted() {
+		return false
+	}
+	a.accepted += size
+	return true
+}
+
+func (a *admission) releaseAccepted(size int64) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.accepted -= size
+}
+
+// admitAccepted is like admit, for already accepted work; releaseAccepted returns the bytes afterward. They do not count
+// toward maxHeld, because the leader's workers bound their own proposals.
+func (a *admission) admitAccepted(ctx context.Context, expired <-chan time.Time, size int64) error {
+	for !a.reserveAccepted(size) {
 		select {
 		case <-time.After(gaugeEvery):
 		case <-ctx.Done():
@@ -173,7 +202,7 @@ func (a *admission) fits(size int64) bool {
 // Reasons for backpressure, in the order in which they are reported. A burst that only waits for earlier commands to
 // complete is not reported.
 const (
-	HeldForDisk   = "disk"   // the disks of a majority are below their reserve
+	HeldForDisk   = "disk"   // the disks of a majority are below their reserve, or have no room for more bodies
 	HeldForMemory = "memory" // the live heap is above its limit
 	HeldForBodies = "bodies" // bodies not yet in a snapshot have reached their limit
 )

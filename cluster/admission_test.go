@@ -220,3 +220,20 @@ func TestOverloadIsToldThroughFollowers(t *testing.T) {
 		}
 	})
 }
+
+func TestAcceptedWorkCannotOutrunTheDiskReading(t *testing.T) {
+	pending := int64(1000)
+	a := &admission{pending: func() int64 { return pending }}
+	a.observe(shortage{acceptedPending: 1 << 20, room: 100, unsaved: pending})
+	if !a.reserveAccepted(30) || !a.reserveAccepted(30) || a.reserveAccepted(30) {
+		t.Error("want room for two commands in flight")
+	}
+	pending += 60
+	a.releaseAccepted(60)
+	if !a.holdsAccepted() {
+		t.Error("bodies added since the reading do not count")
+	}
+	if pending = 0; !a.holdsAccepted() {
+		t.Error("a snapshot made room without a new reading")
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"log/slog"
+	"math"
 	"os"
 	"strconv"
 	"sync"
@@ -31,7 +32,9 @@ type gauges struct {
 	log       *slog.Logger
 	// majority reports whether isShort holds for the disks of a majority of the voters; own is this node's disk.
 	majority func(own diskState, isShort func(diskState) bool) bool
-	// scarce is called after each sample with whether this node's disk is below its reserve.
+	// room returns the reading.room that a majority of the voters have, given this node's.
+	room func(own int64) int64
+	// scarce is called after each sample with whether this node's disk is below its reserve or has no room.
 	scarce func(low bool)
 
 	looking                    sync.Mutex // serializes calls of look
@@ -45,9 +48,13 @@ type gauges struct {
 
 // reading is one sample of disk space and memory.
 type reading struct {
-	free     int64 // bytes of disk that the node may use
-	stored   int64 // bytes of log and bodies on the disk
-	bodies   int64 // part of stored that is bodies
+	free    int64 // bytes of disk that the node may use
+	stored  int64 // bytes of log and bodies on the disk
+	bodies  int64 // part of stored that is bodies
+	unsaved int64 // bytes of bodies in no snapshot
+	// room is the free space above diskFloor, less the unsaved bodies, which a snapshot writes before it can trim the log.
+	// It is negative if no more bodies may be added.
+	room     int64
 	nearDisk bool
 	lowDisk  bool
 	broken   bool // the query for free space failed
@@ -66,17 +73,18 @@ func (g *gauges) run(ctx context.Context) {
 func (g *gauges) look() {
 	g.looking.Lock()
 	defer g.looking.Unlock()
-	r := reading{heap: g.state.read()}
+	r := reading{heap: g.state.read(), unsaved: g.admission.pending(), room: math.MaxInt64}
 	r.fullHeap = r.heap > g.memory
 	if g.free != nil {
 		free, err := g.free()
 		r.free, r.broken = free, err != nil
 		r.lowDisk = r.broken || free < g.reserve
+		r.room = free - diskFloor(g.reserve) - r.unsaved
 		log, bodies := g.stored()
 		r.stored, r.bodies = log+bodies, bodies
 		r.nearDisk = isDiskNear(r.stored, free, g.reserve)
 	}
-	g.scarce(r.lowDisk)
+	g.scarce(r.lowDisk || r.room < 0)
 	g.admission.observe(g.shortage(r))
 	r.near = g.warnOfLimits(r)
 
@@ -104,8 +112,11 @@ type diskState struct {
 func (d diskState) isLow() bool { return d.low }
 
 func (d diskState) isExhausted() bool {
-	return d.low && (d.free == 0 || d.free < d.reserve-min(d.reserve/2, maxAcceptedDisk))
+	return d.low && (d.free == 0 || d.free < diskFloor(d.reserve))
 }
+
+// diskFloor returns the part of a disk's reserve that even already accepted work must leave free.
+func diskFloor(reserve int64) int64 { return reserve - min(reserve/2, maxAcceptedDisk) }
 
 // shortage decides which work must wait, given a reading.
 //
@@ -116,6 +127,8 @@ func (d diskState) isExhausted() bool {
 func (g *gauges) shortage(r reading) shortage {
 	own := diskState{r.lowDisk, r.free, g.reserve}
 	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: max(bodiesForSnapshot(g.memory)/2*3, snapshotScarceBytes)}
+	s.room, s.unsaved = g.room(r.room), r.unsaved
+	s.disk = s.disk || s.room < 0
 	share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
 	switch {
 	case g.majority(own, diskState.isExhausted), r.fullHeap && int64(g.machine.Usage()[usage.Messages].Memory) >= share:

@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -298,4 +299,26 @@ func (m *members) lowDisk(own diskState, isShort func(diskState) bool) bool {
 		r, _ := m.newest(name)
 		return isShort(diskState{r.LowDisk, r.FreeDisk, r.Reserve}) && m.isUp(name)
 	})
+}
+
+// diskRoom returns the most reading.room that leaves no majority of the voters short, given this node's.
+func (m *members) diskRoom(own int64) int64 {
+	// One pong serves this many readings, and each of them hands its room out again.
+	const readings = int64(pingEvery/gaugeEvery) + 2
+	var rooms []int64
+	for _, s := range m.roster().voters() {
+		switch r, _ := m.newest(s.Name); {
+		case s.Name == m.self.Name:
+			rooms = append(rooms, own)
+		case r.DiskRoom == nil || !m.isUp(s.Name):
+			rooms = append(rooms, math.MaxInt64)
+		default:
+			rooms = append(rooms, min(*r.DiskRoom, *r.DiskRoom/readings))
+		}
+	}
+	if len(rooms) == 0 {
+		return math.MaxInt64
+	}
+	slices.Sort(rooms)
+	return rooms[len(rooms)/2]
 }

@@ -77,6 +77,18 @@ func TestMajorityOfDisksCounts(t *testing.T) {
 	}
 }
 
+func TestRoomOfAMajorityOfDisksCounts(t *testing.T) {
+	m, _ := fakeMembers()
+	m.record(pong{Name: "n2", DiskRoom: new(int64(-1))}, 0)
+	if got := m.diskRoom(-1); got < 0 {
+		t.Errorf("two of five have no room: got %d", got)
+	}
+	m.record(pong{Name: "n3", DiskRoom: new(int64(400))}, 0)
+	if got := m.diskRoom(-1); got != 100 {
+		t.Errorf("got %d, want a quarter of the room of n3", got)
+	}
+}
+
 func TestSuccessorHasTheNewestLog(t *testing.T) {
 	m, now := fakeMembers()
 	if p, ok := m.successor(); ok {

@@ -42,10 +42,11 @@ type pong struct {
 	Commit    uint64 `json:"commit"`
 	Applied   uint64 `json:"applied"`
 	Last      uint64 `json:"last"`
-	FreeDisk  int64  `json:"free_disk"`          // bytes
-	Reserve   int64  `json:"reserve,omitempty"`  // disk reserve, in bytes
-	LowDisk   bool   `json:"low_disk,omitempty"` // free space is below the reserve
-	Ready     bool   `json:"ready,omitempty"`    // readiness, ignoring any commit stall
+	FreeDisk  int64  `json:"free_disk"`           // bytes
+	Reserve   int64  `json:"reserve,omitempty"`   // disk reserve, in bytes
+	LowDisk   bool   `json:"low_disk,omitempty"`  // free space is below the reserve
+	DiskRoom  *int64 `json:"disk_room,omitempty"` // reading.room; nil from older releases
+	Ready     bool   `json:"ready,omitempty"`     // readiness, ignoring any commit stall
 	Draining  bool   `json:"draining,omitempty"`
 	Stall     string `json:"stall,omitempty"` // set by a leader: why it cannot commit
 	Unfit     string `json:"unfit,omitempty"` // why the member should not lead (see whyNotLead)
@@ -210,7 +211,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Name: n.config.NodeName, RaftID: string(n.group.id), ClusterID: n.clusterID(), Version: n.config.Version,
 		Term: term, Leader: leader.Name, Leads: n.group.leading.Load(),
 		Commit: n.group.commitIndex(), Applied: n.machine.AppliedIndex(), Last: raft.LastIndex(),
-		FreeDisk: r.free, Reserve: n.config.DiskReserve, LowDisk: r.lowDisk, Draining: n.mayStop(), Stall: n.ownStall(),
+		FreeDisk: r.free, Reserve: n.config.DiskReserve, LowDisk: r.lowDisk, DiskRoom: &r.room, Draining: n.mayStop(), Stall: n.ownStall(),
 		Clock: n.clock.Reading(), Digests: n.machine.Digests(),
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 		MasterKeys: n.Keyring().Fingerprints(), Encrypted: n.stores.Encrypted, Console: n.config.Console, EnforcedAt: n.enforcedAt(),

@@ -23,27 +23,22 @@ func (g *group) propose(ctx context.Context, c raftfsm.Command, bodies [][]byte)
 		g.groupCommitter.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
-	if err := g.admit(ctx, c, p); err != nil {
+	switch info, size := g.machine.Describe(c), int64(len(p.command))+commandOverhead; {
+	case !info.Grows:
+	case info.Accepted:
+		if err = g.admission.admitAccepted(ctx, p.expired.C, size); err == nil {
+			defer g.admission.releaseAccepted(size)
+		}
+	default:
+		if err = g.admission.admit(ctx, p.expired.C, size); err == nil {
+			p.held = size
+		}
+	}
+	if err != nil {
 		g.groupCommitter.recycle(p)
 		return raftfsm.Outcome{}, err
 	}
 	return g.submit(ctx, p)
-}
-
-// admit applies backpressure to the proposal of a command.
-func (g *group) admit(ctx context.Context, c raftfsm.Command, p *proposal) error {
-	switch info := g.machine.Describe(c); {
-	case !info.Grows:
-		return nil
-	case info.Accepted:
-		return g.admission.admitAccepted(ctx, p.expired.C)
-	}
-	size := int64(len(p.command)) + commandOverhead
-	if err := g.admission.admit(ctx, p.expired.C, size); err != nil {
-		return err
-	}
-	p.held = size
-	return nil
 }
 
 // proposeOnce is like propose, but makes a single attempt under the session and number in o.

@@ -23,6 +23,7 @@ func TestSnapshotTriggers(t *testing.T) {
 		entries uint64
 		peak    uint64 // highest number of live messages
 		disk    uint64 // bytes of message bodies on disk
+		cramped bool
 		free    int64  // free bytes on a disk that is below its reserve; 0 means enough space
 		full    bool   // whether memory is full
 		seen    uint64 // number of live messages at the previous check
@@ -48,8 +49,10 @@ func TestSnapshotTriggers(t *testing.T) {
 		{name: "three quarters are gone and there is room for the rest", applied: 101, written: 1_100, gone: 1 << 19, peak: 6 << 20, pending: 8, free: 2, after: 8 * time.Second, want: true},
 		{name: "three quarters are gone and there is none", applied: 101, written: 1_100, gone: 1 << 19, peak: 6 << 20, pending: 8, free: 1, after: 8 * time.Second},
 		{name: "less is gone and the disk is low", applied: 101, written: 1_000 + 1<<20, gone: 1 << 19, peak: 3<<20 - 1, free: 4, after: 8 * time.Second},
-		{name: "one body is gone, and a low disk has space", applied: 101, written: 1_100, gone: 1, seen: 2 << 20, pending: 1 << 20, free: 66 << 20, after: 8 * time.Second, want: true},
-		{name: "one body is gone, and a low disk has less", applied: 101, written: 1_100, gone: 1, seen: 2 << 20, pending: 1 << 20, free: 66<<20 - 1, after: 8 * time.Second},
+		{name: "one body is gone, and a low disk has space", applied: 101, written: 1_100, gone: 1, seen: 2 << 20, pending: 1 << 20, free: 18 << 20, after: 8 * time.Second, want: true},
+		{name: "one body is gone, and a low disk has less", applied: 101, written: 1_100, gone: 1, seen: 2 << 20, pending: 1 << 20, free: 18<<20 - 1, after: 8 * time.Second},
+		{name: "no room for more bodies, and a snapshot fits", applied: 101, written: 1_100, cramped: true, pending: 1 << 20, free: 17 << 20, after: 8 * time.Second, want: true},
+		{name: "no room for more bodies, nor for a snapshot", applied: 101, written: 1_100, cramped: true, pending: 1 << 20, free: 17<<20 - 1, after: 8 * time.Second},
 		{name: "no body is gone, and a low disk has space", applied: 101, written: 1_100, seen: 2 << 20, free: 1 << 30, after: 8 * time.Second},
 		{name: "memory is full of bodies that are not in the log", applied: 200, written: 1_100, pending: 1 << 20, full: true, after: 8 * time.Second, want: true},
 		{name: "memory is full", applied: 200, written: 1_000 + 1<<20, full: true, after: 8 * time.Second, want: true},
@@ -68,9 +71,10 @@ func TestSnapshotTriggers(t *testing.T) {
 				live: func() liveBodies {
 					return liveBodies{messages: last.messages - test.gone, size: 1024, disk: cmp.Or(test.disk, 4<<30)}
 				},
-				disk: func() (int64, bool) { return test.free, test.free > 0 },
-				full: func() bool { return test.full },
-				peak: test.peak, previous: test.seen,
+				disk:    func() (int64, bool) { return test.free, test.free > 0 },
+				cramped: func() bool { return test.cramped },
+				full:    func() bool { return test.full },
+				peak:    test.peak, previous: test.seen,
 				elapsed: func() time.Duration { return last.at + test.after },
 				entries: test.entries, last: last,
 			}
@@ -92,6 +96,7 @@ func TestSnapshotThatFailsIsTriedAgainLater(t *testing.T) {
 		bodies:  snapshotBodyBytes,
 		live:    func() liveBodies { return liveBodies{} },
 		disk:    func() (int64, bool) { return 0, false },
+		cramped: func() bool { return false },
 		full:    func() bool { return false },
 		elapsed: func() time.Duration { return now },
 		entries: 1, machine: &raftMachine{}, log: slog.New(slog.DiscardHandler),

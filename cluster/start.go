@@ -163,7 +163,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 	opened.Store(true)
 	n.gauges = &gauges{
 		state: stateMemory{buffers: n.bufferedBytes},
-		free:  c.FreeDisk, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk,
+		free:  c.FreeDisk, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk, room: n.members.diskRoom,
 		admission: n.group.admission, machine: n.machine, log: c.Logger, scarce: n.stores.DiskIsScarce,
 		elapsed: c.Elapsed, stored: func() (int64, int64) { return n.stores.LogBytes(), n.stores.Segments().Bytes },
 	}

@@ -241,7 +241,7 @@ func TestAcceptedEventWaitsOnlyBelowHalfOfTheReserve(t *testing.T) {
 		if got, ticks := c.stored(), n.machine.AppliedIndex()-applied; stored == busRules || got != stored || ticks > 70 {
 			t.Fatalf("got %d messages and then %d of %d, with %d ticks in a minute", stored, got, busRules, ticks)
 		}
-		free.Store(testReserve / 2)
+		free.Store(testReserve/2 + 4<<20)
 		c.await("all copies", time.Minute, func() bool { return c.stored() == busRules })
 		if len(n.group.admission.reasons()) == 0 {
 			t.Error("new work is not throttled")
@@ -265,6 +265,32 @@ func TestAcceptedEventWaitsOnlyForSnapshotsWhileMemoryIsFull(t *testing.T) {
 		limitHeap(math.MaxInt64)
 		createBusRules(t, n)
 		limitHeap(-1) // memory counts as full, so accepted work pauses at 1 MiB of messages or bodies
+
+		putAdmittedEvent(t, n, detailSize)
+		for range 2000 {
+			time.Sleep(10 * time.Millisecond)
+			if pending := n.stores.Bodies.Pending(); pending > maxPending {
+				t.Fatalf("%d bytes of bodies await a snapshot, want at most %d", pending, maxPending)
+			}
+		}
+		if got := do(t, n, sqs.GetQueueAttributes{Queue: queue}).Result.(sqs.GetQueueAttributesResult).Visible; got != busRules {
+			t.Errorf("got %d of %d messages", got, busRules)
+		}
+	})
+}
+
+func TestAcceptedEventLeavesRoomForTheSnapshotOfItsCopies(t *testing.T) {
+	const room, detailSize, maxPending = 2 << 20, 4 << 10, 4 << 20 // the copies take 8 MiB
+	synctest.Test(t, func(t *testing.T) {
+		var free atomic.Int64
+		free.Store(10 * testReserve)
+		config := bubbleConfig()
+		config.Services, config.DiskReserve = simServices, testReserve
+		config.FreeDisk = func() (int64, error) { return free.Load(), nil }
+		n := start(t, config)
+		createBusRules(t, n)
+		free.Store(testReserve/2 + room)
+		n.gauges.look()
 
 		putAdmittedEvent(t, n, detailSize)
 		for range 2000 {

@@ -66,6 +66,7 @@ func (r *Report) examineNode(n Node) {
 	if len(n.SendsHeld) > 0 {
 		r.seen(sendsHeld, subject, "", func(sh shell) (string, string) {
 			return fmt.Sprintf("The node is throttling sends because it has reached a limit (%s). "+
+				"Fan-outs, schedules and the failure records of functions may be waiting too. "+
 				"Receives and deletes still work. Consume messages to free capacity, or delete the definitions that another finding names.",
 				strings.Join(n.SendsHeld, " and ")), sh.holdfast("queue", "list")
 		})

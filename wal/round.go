@@ -53,6 +53,12 @@ func (s *Segments) WriteLive(w io.Writer, live iter.Seq2[uint64, uint64]) error 
 	return k.attach(r)
 }
 
+// ScarceMergeBytes is the most that a snapshot merges while disk space is scarce. It suffices for one sparse segment.
+const ScarceMergeBytes = 16 << 20
+
+// DiskIsScarce records whether disk space is scarce. A merge needs space for its copies before it frees any.
+func (s *Segments) DiskIsScarce(scarce bool) { s.scarce.Store(scarce) }
+
 func (s *Segments) begin() *round {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -60,6 +66,9 @@ func (s *Segments) begin() *round {
 		store: s, version: s.version, budget: s.options.limits.merge,
 		chunks: slices.Clone(s.closed), sources: slices.Clone(s.list), held: slices.Clone(s.list),
 		repaired: maps.Clone(s.repaired.bodies), indexes: substitutes{},
+	}
+	if s.scarce.Load() {
+		r.budget = min(r.budget, ScarceMergeBytes)
 	}
 	s.holdLocked(r.held)
 	r.held, s.replaced = append(r.held, s.replaced...), nil

@@ -101,6 +101,7 @@ type Segments struct {
 	index   pageCache
 	cipher  bodyCipher
 	stopped atomic.Bool
+	scarce  atomic.Bool
 
 	writing sync.Mutex // serialises WriteLive; taken before mu
 
