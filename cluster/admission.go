@@ -202,7 +202,7 @@ func (a *admission) fits(size int64) bool {
 // Reasons for backpressure, in the order in which they are reported. A burst that only waits for earlier commands to
 // complete is not reported.
 const (
-	HeldForDisk   = "disk"   // the disks of a majority are below their reserve, or have no room for more bodies
+	HeldForDisk   = "disk"   // the disks of a majority are below their reserve
 	HeldForMemory = "memory" // the live heap is above its limit
 	HeldForBodies = "bodies" // bodies not yet in a snapshot have reached their limit
 )

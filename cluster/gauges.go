@@ -34,8 +34,10 @@ type gauges struct {
 	majority func(own diskState, isShort func(diskState) bool) bool
 	// room returns the reading.room that a majority of the voters have, given this node's.
 	room func(own int64) int64
-	// scarce is called after each sample with whether this node's disk is below its reserve or has no room.
+	// scarce is called after each sample with whether this node's disk is below its reserve.
 	scarce func(low bool)
+	// limitMerges is called after each sample of the disk with the bytes that a snapshot may copy between segments.
+	limitMerges func(bytes int64)
 
 	looking                    sync.Mutex // serializes calls of look
 	diskWarning, memoryWarning warning
@@ -80,11 +82,12 @@ func (g *gauges) look() {
 		r.free, r.broken = free, err != nil
 		r.lowDisk = r.broken || free < g.reserve
 		r.room = free - diskFloor(g.reserve) - r.unsaved
+		g.limitMerges((free - r.unsaved) / 4 * 3)
 		log, bodies := g.stored()
 		r.stored, r.bodies = log+bodies, bodies
 		r.nearDisk = isDiskNear(r.stored, free, g.reserve)
 	}
-	g.scarce(r.lowDisk || r.room < 0)
+	g.scarce(r.lowDisk)
 	g.admission.observe(g.shortage(r))
 	r.near = g.warnOfLimits(r)
 
@@ -128,7 +131,6 @@ func (g *gauges) shortage(r reading) shortage {
 	own := diskState{r.lowDisk, r.free, g.reserve}
 	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: max(bodiesForSnapshot(g.memory)/2*3, snapshotScarceBytes)}
 	s.room, s.unsaved = g.room(r.room), r.unsaved
-	s.disk = s.disk || s.room < 0
 	share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
 	switch {
 	case g.majority(own, diskState.isExhausted), r.fullHeap && int64(g.machine.Usage()[usage.Messages].Memory) >= share:

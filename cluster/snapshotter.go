@@ -81,7 +81,7 @@ type snapshotter struct {
 	bodies  int64         // value of pending at which a snapshot is due
 	live    func() liveBodies
 	disk    func() (free int64, low bool)
-	cramped func() bool // reports whether the disk has no room for more bodies (reading.room)
+	cramped func() bool // reports whether the disk lacks room (reading.room) only because of the unsaved bodies
 	full    func() bool // reports whether memory is over its limit
 	elapsed func() time.Duration
 	ending  func() bool // reports whether the node is stopping, which aborts a snapshot in progress
@@ -135,7 +135,10 @@ func newSnapshotter(c Config, g *group, s *store.Stores, disk *gauges) *snapshot
 			r := disk.read()
 			return r.free, r.lowDisk
 		},
-		cramped: func() bool { return disk.read().room < 0 },
+		cramped: func() bool {
+			r := disk.read()
+			return r.room < 0 && r.room+r.unsaved >= 0
+		},
 		full:    func() bool { return disk.read().fullHeap },
 		take:    g.takeSnapshot,
 		applied: g.machine.AppliedIndex,
@@ -202,17 +205,16 @@ func (s *snapshotter) due() bool {
 // first.
 //
 // The state does not know the sizes of bodies, so any deleted body justifies a snapshot if there is space for
-// everything that the snapshot could write. With less space, half of the bodies must have been deleted, and the unsaved
+// everything that the snapshot must write. With less space, half of the bodies must have been deleted, and the unsaved
 // bodies that are still live must fit.
 func (s *snapshotter) gains(live liveBodies, changedBytes uint64) bool {
 	free, low := s.disk()
-	merged := int64(min(live.disk, wal.ScarceMergeBytes))
 	switch {
-	case s.cramped() && max(changedBytes, uint64(s.pending())) >= snapshotScarceBytes && free >= s.pending()+2*int64(live.state)+merged:
-		return true // backpressure counts unsaved bodies twice, and only a snapshot ends that
+	case s.cramped() && max(changedBytes, uint64(s.pending())) >= snapshotScarceBytes && free >= s.pending()+2*int64(live.state):
+		return true // accepted work counts unsaved bodies twice, and only a snapshot ends that
 	case !low:
 		return false
-	case s.released && s.elapsed()-s.last.at >= snapshotReleasedPause && free >= 2*(s.pending()+int64(live.state))+merged:
+	case s.released && s.elapsed()-s.last.at >= snapshotReleasedPause && free >= 2*(s.pending()+int64(live.state)):
 		return true
 	case changedBytes < snapshotScarceBytes || live.messages > s.peak/2:
 		return false

@@ -164,7 +164,7 @@ func (n *Node) open(dog *watchdog) (err error) {
 	n.gauges = &gauges{
 		state: stateMemory{buffers: n.bufferedBytes},
 		free:  c.FreeDisk, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk, room: n.members.diskRoom,
-		admission: n.group.admission, machine: n.machine, log: c.Logger, scarce: n.stores.DiskIsScarce,
+		admission: n.group.admission, machine: n.machine, log: c.Logger, scarce: n.stores.DiskIsScarce, limitMerges: n.stores.LimitMerges,
 		elapsed: c.Elapsed, stored: func() (int64, int64) { return n.stores.LogBytes(), n.stores.Segments().Bytes },
 	}
 	n.snapshotter = newSnapshotter(c, n.group, n.stores, n.gauges)

@@ -53,11 +53,8 @@ func (s *Segments) WriteLive(w io.Writer, live iter.Seq2[uint64, uint64]) error 
 	return k.attach(r)
 }
 
-// ScarceMergeBytes is the most that a snapshot merges while disk space is scarce. It suffices for one sparse segment.
-const ScarceMergeBytes = 16 << 20
-
-// DiskIsScarce records whether disk space is scarce. A merge needs space for its copies before it frees any.
-func (s *Segments) DiskIsScarce(scarce bool) { s.scarce.Store(scarce) }
+// LimitMerges limits the bytes that later snapshots merge, because a merge needs disk space before it frees any.
+func (s *Segments) LimitMerges(bytes int64) { s.mergeLimit.Store(&bytes) }
 
 func (s *Segments) begin() *round {
 	s.mu.Lock()
@@ -67,8 +64,8 @@ func (s *Segments) begin() *round {
 		chunks: slices.Clone(s.closed), sources: slices.Clone(s.list), held: slices.Clone(s.list),
 		repaired: maps.Clone(s.repaired.bodies), indexes: substitutes{},
 	}
-	if s.scarce.Load() {
-		r.budget = min(r.budget, ScarceMergeBytes)
+	if limit := s.mergeLimit.Load(); limit != nil {
+		r.budget = min(r.budget, *limit)
 	}
 	s.holdLocked(r.held)
 	r.held, s.replaced = append(r.held, s.replaced...), nil

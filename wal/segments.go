@@ -101,7 +101,8 @@ type Segments struct {
 	index   pageCache
 	cipher  bodyCipher
 	stopped atomic.Bool
-	scarce  atomic.Bool
+
+	mergeLimit atomic.Pointer[int64] // nil until LimitMerges is called
 
 	writing sync.Mutex // serialises WriteLive; taken before mu
 

@@ -256,12 +256,16 @@ func trimAtStart(log *wal.Log, snapshots *wal.Snapshots) error {
 	return log.DeleteRange(0, covered-TrailingEntries)
 }
 
-// DiskIsScarce records whether disk space is short and, if it is, limits merges and trims the log as far as possible.
+// LimitMerges limits the bytes that later snapshots copy between segment files.
+func (s *Stores) LimitMerges(bytes int64) {
+	if segments, ok := s.Bodies.(*wal.Segments); ok {
+		segments.LimitMerges(bytes)
+	}
+}
+
+// DiskIsScarce records whether free disk space is below the reserve and, if it is, trims the log as far as possible.
 func (s *Stores) DiskIsScarce(low bool) {
 	s.Retention.scarce.Store(low)
-	if segments, ok := s.Bodies.(*wal.Segments); ok {
-		segments.DiskIsScarce(low)
-	}
 	if low {
 		_ = s.trim() // the log reports any error through Config.Fatal
 	}
