@@ -11,7 +11,7 @@ import (
 // IssuerKeys returns the keys that an OIDC provider publishes, to verify a token. Other callers may wait for a discovery
 // that this call starts, so ctx must outlive the request.
 func (n *Node) IssuerKeys(ctx context.Context, p *iam.OIDCProvider, t *oidc.Token) ([]iam.OIDCKey, error) {
-	from := oidc.Source{Fetch: n.fetch, Elapsed: n.config.Elapsed, Logger: n.config.Logger, CA: n.machine.Settings().Delivery.CA}
+	from := oidc.Source{Fetch: n.fetch, Elapsed: n.config.Elapsed, Logger: n.config.Logger, Now: n.clock.Now(), CA: n.machine.Settings().Delivery.CA}
 	return n.issuerKeys.Keys(ctx, from, p, t)
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	retryAfter   = time.Minute // least time between two discoveries of one issuer
+	retryAfter   = time.Minute // least time between two discoveries of one issuer, unless a provider of it is created
 	refreshAfter = time.Hour
 	keepFor      = 24 * time.Hour // while the issuer is down
 
@@ -26,7 +26,8 @@ type Source struct {
 	Fetch   Fetch
 	Elapsed func() time.Duration // a monotonic clock
 	Logger  *slog.Logger
-	CA      string // the certificates that Fetch trusts; what was discovered under others is forgotten
+	CA      string   // the certificates that Fetch trusts; what was discovered under others is forgotten
+	Now     iam.Time // cluster time of the request
 }
 
 // Cache holds the keys that a node has discovered. These depend only on the issuer's URL, so all accounts share them.
@@ -46,7 +47,7 @@ type issuer struct {
 
 	retryAt, refreshAt, dropAt, usedAt time.Duration
 
-	// The creation time of the newest provider that existed when the last discovery began, and when that of keys began.
+	// The cluster times at which the last discovery began, and the one that found keys.
 	triedFor, keysFor iam.Time
 }
 
@@ -85,7 +86,7 @@ func (c *Cache) Keys(ctx context.Context, from Source, p *iam.OIDCProvider, t *T
 	if e.running == nil && (now >= e.retryAt || p.Created > e.triedFor) {
 		if c.running[p.Account] < maxRunning {
 			c.running[p.Account]++
-			e.running, e.triedFor = make(chan struct{}), max(e.triedFor, p.Created)
+			e.running, e.triedFor = make(chan struct{}), max(e.triedFor, p.Created, from.Now)
 			go c.refresh(ctx, from, url, p.Account, e)
 		} else if !known {
 			return nil, errBusy

@@ -54,7 +54,7 @@ func (w *world) fetch(ctx context.Context, address string, _ int) ([]byte, deliv
 
 func (w *world) verify(p *iam.OIDCProvider, key testissuer.Key) error {
 	token, _ := Parse(key.Token("https://"+p.Name, now, nil, nil))
-	source := Source{w.fetch, func() time.Duration { return time.Since(w.start) }, slog.New(slog.DiscardHandler), w.ca}
+	source := Source{w.fetch, func() time.Duration { return time.Since(w.start) }, slog.New(slog.DiscardHandler), w.ca, 0}
 	keys, err := w.cache.Keys(w.Context(), source, p, token)
 	if err == nil {
 		_, err = token.Verify(keys, clientIDs, now)

@@ -194,9 +194,9 @@ func (b *rawBody) Read(p []byte) (n int, err error) {
 	return n, b.err
 }
 
-// minUploadRate is the average rate, in bytes per second, at which an upload never times out. With MaxUpload, it limits
-// how long a client, which is not authenticated yet, can hold the connection: 19 minutes beyond the read timeout.
-const minUploadRate = 64 << 10
+// minUploadRate is the lowest average rate of an upload, in bytes per second. At that rate MaxUpload takes 15 minutes,
+// which is how long a signature is valid, and how long a client that is not authenticated yet can hold the connection.
+const minUploadRate = 80 << 10
 
 // pacedBody extends the connection's read deadline for every byte that arrives.
 type pacedBody struct {
