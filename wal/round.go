@@ -53,6 +53,9 @@ func (s *Segments) WriteLive(w io.Writer, live iter.Seq2[uint64, uint64]) error 
 	return k.attach(r)
 }
 
+// LimitMerges limits the bytes that later snapshots merge, because a merge needs disk space before it frees any.
+func (s *Segments) LimitMerges(bytes int64) { s.mergeLimit.Store(&bytes) }
+
 func (s *Segments) begin() *round {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -60,6 +63,9 @@ func (s *Segments) begin() *round {
 		store: s, version: s.version, budget: s.options.limits.merge,
 		chunks: slices.Clone(s.closed), sources: slices.Clone(s.list), held: slices.Clone(s.list),
 		repaired: maps.Clone(s.repaired.bodies), indexes: substitutes{},
+	}
+	if limit := s.mergeLimit.Load(); limit != nil {
+		r.budget = min(r.budget, *limit)
 	}
 	s.holdLocked(r.held)
 	r.held, s.replaced = append(r.held, s.replaced...), nil

@@ -102,6 +102,8 @@ type Segments struct {
 	cipher  bodyCipher
 	stopped atomic.Bool
 
+	mergeLimit atomic.Pointer[int64] // nil until LimitMerges is called
+
 	writing sync.Mutex // serialises WriteLive; taken before mu
 
 	mu       sync.RWMutex
