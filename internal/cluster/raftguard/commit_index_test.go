@@ -32,6 +32,7 @@ func TestCommitIndexOfARequest(t *testing.T) {
 		sent := &commitRecorder{}
 		g := &Guard{Transport: sent, Config: Config{
 			Durable: func(index uint64) uint64 { return min(index, 9) }, Term: func() uint64 { return 0 },
+			Servers: func() []raft.Server { return nil },
 		}}
 		if err := g.AppendEntries("", "", &c.request, &raft.AppendEntriesResponse{}); err != nil || sent.commit != c.want {
 			t.Errorf("%s: got %d, %v, want %d", name, sent.commit, err, c.want)

@@ -19,6 +19,8 @@ type Guard struct {
 	ended   chan struct{}
 
 	heartbeats sync.Map // raft.ServerID → *atomic.Uint64: number of heartbeats that the follower has responded to
+
+	extendedBytes sync.Map // raft.ServerID → int: the size to which the non-voter's next request is extended
 }
 
 // Transport is a transport that a Guard can wrap. Without WithPreVote, Raft would skip the pre-vote phase.

@@ -39,6 +39,7 @@ func (g *Guard) AppendEntries(
 	}
 	for raisesBackoff(args, resp, err) && g.awaitFollower(id, target, args.Term) {
 		g.Logger.Debug("repeating a failed append without its entries", "to", id, "entries", len(args.Entries), "err", err)
+		g.extendedBytes.Delete(id)
 		args.Entries, *resp = nil, raft.AppendEntriesResponse{}
 		if err := g.prepare(id, args); err != nil {
 			return err
@@ -106,11 +107,12 @@ func (g *Guard) InstallSnapshot(
 	return err
 }
 
-// prepare caps the size and commit index of an outgoing request. It returns an error if the request must not be sent.
+// prepare sets the size and commit index of an outgoing request. It returns an error if the request must not be sent.
 func (g *Guard) prepare(to raft.ServerID, args *raft.AppendEntriesRequest) error {
 	if err := g.checkTerm(args.Term); err != nil {
 		return err
 	}
+	g.extend(to, args)
 	shorten(args)
 	g.limitCommit(args)
 	if removesUncommitted(args, to) {
