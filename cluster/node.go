@@ -34,6 +34,7 @@ type Node struct {
 	bootstrapper  *bootstrapper // nil on a single node
 	pings         *pings        // nil on a single node
 	readiness     readiness
+	standbys      recoveryPoints
 	peerAccess    peerAccess
 	departure     departure
 	reconfiguring chan struct{} // semaphore held during a step of a membership change

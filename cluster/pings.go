@@ -9,10 +9,13 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"holdfast.internal/cluster/clock"
 	"holdfast.internal/cluster/peer"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/raftfsm"
+	"holdfast.internal/sqs"
 )
 
 const (
@@ -64,6 +67,8 @@ type pong struct {
 	EnforcedAt uint64       `json:"enforced_at,omitempty"` // applied index if the member enforces access, or else 0 (see peerAccess)
 
 	SigningPercent int `json:"signing_percent,omitempty"` // see MemberStatus
+
+	RecoveryPoints map[raft.ServerID]sqs.Time `json:"recovery_points,omitempty"` // see recoveryPoints
 }
 
 // pings continuously polls all other members for their status.
@@ -215,7 +220,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 		MasterKeys: n.Keyring().Fingerprints(), Encrypted: n.stores.Encrypted, Console: n.config.Console, EnforcedAt: n.enforcedAt(),
 	}
-	p.SigningPercent = n.signingPercent()
+	p.SigningPercent, p.RecoveryPoints = n.signingPercent(), n.updateRecoveryPoints(nil)
 	p.Ready, p.Unfit, p.KeyFile = len(n.ownReasons()) == 0, n.whyNotLead(), n.lastKeyFile()
 	if p.Unfit != "" {
 		// A leader of an older release ignores Unfit, but transfers only to a member with space above its reserve.
@@ -232,6 +237,7 @@ func (n *Node) heard(p pong, sent, received time.Duration) {
 	}
 	n.peerAccess.note(p.ClusterID, p.EnforcedAt)
 	n.stores.Committed.Hear(store.Note{RaftID: p.RaftID, Term: p.Term, Committed: min(max(p.Commit, p.Mark.Index), p.Last)})
+	n.updateRecoveryPoints(p.RecoveryPoints)
 	if n.members.roster().votes(p.Name) {
 		n.clock.Heard(p.Name, p.Clock, sent, received)
 	}

@@ -96,6 +96,10 @@ type MemberStatus struct {
 	Console     string // address of the member's web console (Config.Console); empty for this node
 	Encrypted   bool   // whether its data directory is encrypted; false if it has never responded
 
+	// StandbyLag is an upper bound on the age of the oldest acknowledged write that a standby has not applied. Only the
+	// leader can tell that it is 0. Other nodes add the age of their information.
+	StandbyLag time.Duration
+
 	// SigningPercent is how much of the member's CPU capacity signing SNS messages has recently taken; 0 if it is down.
 	SigningPercent int
 }
@@ -170,6 +174,9 @@ func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []M
 			Name: nameOf(server.ID), ID: string(server.ID), Peer: "in-memory", Suffrage: strings.ToLower(server.Suffrage.String()),
 		}
 		m.Standby = n.group.isStandby(seat{Target: peer.Target{Name: m.Name}, votes: server.Suffrage == raft.Voter})
+		if m.Standby {
+			m.StandbyLag = n.standbyLag(server.ID)
+		}
 		if target, err := peer.ParseTarget(string(server.Address)); err == nil {
 			m.Peer = target.Address
 		}
@@ -180,6 +187,9 @@ func (n *Node) memberStatus(own GroupStatus, wallOffset time.Duration) (list []M
 			m.LastContact = n.config.Elapsed() - r.at
 			m.Up, m.Applied, m.Version = m.LastContact <= upFor, r.Applied, r.Version
 			m.ClockOffset, _ = n.clock.PeerOffset(m.Name)
+			if server.Suffrage != raft.Voter && m.Up && r.Clock.Estimate != 0 { // the clock tracks only voters
+				m.ClockOffset = time.Duration(r.Clock.Wall - r.Clock.Estimate)
+			}
 			m.LagEntries, m.Console, m.Encrypted = r.lag, r.Console, r.Encrypted
 			if m.Up {
 				m.Behind, m.SigningPercent = r.at-r.milestoneAt, r.SigningPercent

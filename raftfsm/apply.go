@@ -76,6 +76,7 @@ func (m *Machine) applyAll(entries []*raft.Log, applied []any) {
 		m.flushEmitted()
 		m.applied.Store(e.Index)
 	}
+	m.appliedAt.Store(int64(m.state.now))
 	m.history.Store(new(m.state.history))
 	m.publishDigests()
 	m.publishUsage()

@@ -59,6 +59,7 @@ type Machine struct {
 	formed    chan struct{}            // closed once the settings have a cluster ID
 	formedAt  atomic.Int64             // see BootstrapTime
 	applied   atomic.Uint64            // copy of state.applied
+	appliedAt atomic.Int64             // copy of state.now
 	history   atomic.Pointer[History]  // copy of state.history, updated after each batch
 	panics    atomic.Uint64
 	lastPanic atomic.Pointer[PanicReport]
@@ -147,6 +148,7 @@ func (m *Machine) install(s state) {
 	m.identities.Store(s.identities.State)
 	m.announce()
 	m.applied.Store(s.applied)
+	m.appliedAt.Store(int64(s.now))
 	m.history.Store(new(s.history))
 	m.publishDigests()
 	m.receivers.restart(s.topics)
@@ -234,6 +236,9 @@ func (m *Machine) BootstrapTime() sqs.Time { return sqs.Time(m.formedAt.Load()) 
 // AppliedIndex returns the index of the last entry that the machine applied. Raft does not pass no-ops or barriers to
 // the FSM, so this may trail Raft's own indexes even when the machine is up to date.
 func (m *Machine) AppliedIndex() uint64 { return m.applied.Load() }
+
+// AppliedTime is like View.Now, but takes no lock.
+func (m *Machine) AppliedTime() sqs.Time { return sqs.Time(m.appliedAt.Load()) }
 
 // NextBody returns the number that the next message body will get.
 func (m *Machine) NextBody() uint64 {

@@ -50,6 +50,7 @@ type Node struct {
 	Damage                string // description of the corruption in one of those files
 	Down                  []DownMember
 	Lagging               []LaggingMember
+	Standbys              []Standby
 	Signing               []SigningMember
 	UnusableKeyFiles      []MemberKeys  // members whose master key file is unusable, which may include this node
 	Certificates          []Certificate // certificates that have expired or will expire soon
@@ -70,6 +71,13 @@ type Backups struct {
 type DownMember struct {
 	Name, Reason string
 	Silence      time.Duration // time since the member last responded; 0 if it never has
+	Standby      bool
+}
+
+// Standby is a member that replicates everything and never votes.
+type Standby struct {
+	Name string
+	Lag  time.Duration // upper bound on the age of the oldest acknowledged write that it has not applied
 }
 
 // LaggingMember is a member that is up, but has applied fewer log entries than the reporting node.

@@ -81,6 +81,7 @@ const (
 
 	memberDown
 	memberBehind
+	standbyLagging
 	diskLow
 	signingLoad
 	certificateExpiring
@@ -151,6 +152,7 @@ var kinds = [...]rule{
 
 	memberDown:             {"member-down", Warning},
 	memberBehind:           {"member-behind", Warning},
+	standbyLagging:         {"standby-lagging", Warning},
 	diskLow:                {"disk-low", Warning},
 	signingLoad:            {"signing-load", Warning},
 	certificateExpiring:    {"certificate-expiring", Warning},

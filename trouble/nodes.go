@@ -14,6 +14,7 @@ const maxMemberLag = time.Minute
 
 func (r *Report) examineNodes() {
 	r.examineLagging()
+	r.examineStandbys()
 	r.examineSigning()
 	down, unusable := map[string]bool{}, map[string]bool{}
 	for _, n := range r.facts.Nodes {
@@ -95,6 +96,26 @@ func (r *Report) examineLagging() {
 	}
 }
 
+// maxStandbyLag is the lag above which a standby is reported.
+const maxStandbyLag = 30 * time.Second
+
+func (r *Report) examineStandbys() {
+	reported := map[string]bool{}
+	for _, n := range r.facts.Nodes {
+		for _, s := range n.Standbys {
+			if s.Lag <= maxStandbyLag || reported[s.Name] {
+				continue
+			}
+			reported[s.Name] = true
+			r.seen(standbyLagging, nodeSubject(s.Name), "", func(sh shell) (string, string) {
+				return fmt.Sprintf("A failover to this standby would lose up to the last %s of writes. That is normal while it receives "+
+					"its first snapshot. Otherwise, check that it is up, and that its disk and the link to its site keep up with the writes.",
+					span(s.Lag)), sh.holdfast("member", "list")
+			})
+		}
+	}
+}
+
 // highSigningPercent is the share of a node's CPU capacity from which signing is reported.
 const highSigningPercent = 25
 
@@ -118,10 +139,14 @@ func (r *Report) examineSigning() {
 }
 
 func (r *Report) noteDownMember(witness string, m DownMember) {
+	consequence := "Do not restart any other node until this one is back."
+	if m.Standby {
+		consequence = "It is a standby, so the quorum is not affected, but a failover would lose the writes that it misses."
+	}
 	w := func(sh shell) (string, string) {
 		return fmt.Sprintf("The node is unreachable from %s: %s. Restart it with its data directory, or fix the network. "+
-			"If its data is lost, replace the node. Do not restart any other node until this one is back.",
-			witness, cmp.Or(m.Reason, "the cause is unknown")), sh.holdfast("member", "list")
+			"If its data is lost, replace the node. %s",
+			witness, cmp.Or(m.Reason, "the cause is unknown"), consequence), sh.holdfast("member", "list")
 	}
 	if m.Silence == 0 {
 		r.seen(memberDown, nodeSubject(m.Name), "", w)

@@ -156,6 +156,8 @@ var (
 		"1 if the member is reachable from this node, or is this node.", []string{"member"}, nil)
 	memberLagDescription = prometheus.NewDesc("holdfast_member_lag_entries",
 		"Raft log entries that this node has applied but the member has not.", []string{"member"}, nil)
+	standbyLagDescription = prometheus.NewDesc("holdfast_standby_lag_seconds",
+		"Upper bound on the age of the oldest acknowledged write that the standby has not applied. Only the leader reports it.", []string{"member"}, nil)
 	droppedDescription = prometheus.NewDesc("holdfast_dropped_messages_total",
 		"Messages and deliveries dropped without an explicit request. Every node reports the cluster-wide count.", []string{"cause"}, nil)
 	buildDescription = prometheus.NewDesc("holdfast_build_info",
@@ -175,6 +177,9 @@ func collectConditions(out chan<- prometheus.Metric, s *cluster.Status) {
 	for _, m := range s.Members {
 		out <- prometheus.MustNewConstMetric(memberUpDescription, prometheus.GaugeValue, oneIf(m.Up), m.Name)
 		out <- prometheus.MustNewConstMetric(memberLagDescription, prometheus.GaugeValue, float64(m.LagEntries), m.Name)
+		if m.Standby && s.Role == "leader" {
+			out <- prometheus.MustNewConstMetric(standbyLagDescription, prometheus.GaugeValue, m.StandbyLag.Seconds(), m.Name)
+		}
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"holdfast.internal/cluster"
 	"holdfast.internal/cluster/backup"
 	"holdfast.internal/httpapi/admin"
 	"holdfast.internal/httpapi/audit"
@@ -80,6 +81,7 @@ func scrapeEverything(t *testing.T) string {
 		LongestLock: sqs.LockedGroup{Name: "g", Since: 1}, Noisiest: sqs.NoisyGroup{Name: "g"},
 	}}
 	node.topics = []sns.TopicCensus{{Topic: topic, Counters: sns.Counters{Published: 1}, Archive: &sns.ArchiveCensus{}}}
+	node.status.Members = append(node.status.Members, cluster.MemberStatus{Name: "s1", Standby: true})
 	node.jobCensus = []sns.JobCensus{{Topic: topic, Protocol: sns.HTTPS}}
 	quotas := iam.SetStorageQuotas{ID: own, Quotas: iam.StorageQuotas{Messages: 1}}
 	node.applied, _, _ = iam.New().Apply(iam.Moment{DefaultAccount: own}, iam.Update{Changes: []iam.Change{quotas}})

@@ -128,6 +128,9 @@ type Member struct {
 	ConsoleURL    string `json:"console_url,omitempty"` // set for other members whose console URL can be determined
 	Encrypted     bool   `json:"encrypted"`             // whether the member's data directory is encrypted; false if it never responded
 
+	// StandbyLagMS is an upper bound on the age of the oldest acknowledged write that a standby has not applied.
+	StandbyLagMS int64 `json:"standby_lag_ms,omitempty"`
+
 	// SigningPercent is how much of the member's CPU capacity signing SNS messages has recently taken.
 	SigningPercent int `json:"signing_percent,omitempty"`
 }
@@ -282,6 +285,7 @@ func newMember(m cluster.MemberStatus) Member {
 		Peer:           m.Peer,
 		Suffrage:       m.Suffrage,
 		Standby:        m.Standby,
+		StandbyLagMS:   m.StandbyLag.Milliseconds(),
 		Up:             m.Up,
 		Reason:         m.Reason,
 		Applied:        m.Applied,

@@ -99,9 +99,14 @@ func (s *Status) Facts() trouble.Node {
 		if m.SigningPercent > 0 {
 			n.Signing = append(n.Signing, trouble.SigningMember{Name: m.Name, Percent: m.SigningPercent})
 		}
+		if m.Standby && s.Ready { // without a leader, a node cannot tell whether anything was written
+			n.Standbys = append(n.Standbys, trouble.Standby{Name: m.Name, Lag: time.Duration(m.StandbyLagMS) * time.Millisecond})
+		}
 		if !m.Up {
-			n.Down = append(n.Down, trouble.DownMember{Name: m.Name, Reason: m.Reason, Silence: time.Duration(m.LastContactMS) * time.Millisecond})
-		} else if m.BehindMS > 0 {
+			n.Down = append(n.Down, trouble.DownMember{
+				Name: m.Name, Reason: m.Reason, Silence: time.Duration(m.LastContactMS) * time.Millisecond, Standby: m.Standby,
+			})
+		} else if m.BehindMS > 0 && !m.Standby {
 			n.Lagging = append(n.Lagging, trouble.LaggingMember{Name: m.Name, Entries: m.LagEntries, For: time.Duration(m.BehindMS) * time.Millisecond})
 		}
 	}

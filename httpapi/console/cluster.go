@@ -54,7 +54,7 @@ func (c *clusterData) DaysLeft(of admin.Certificate) int {
 func (c *clusterData) StateKey() string {
 	state := []any{c.Restart, c.Self.Leader, c.Self.Format.Current}
 	for _, m := range c.Members {
-		state = append(state, m.Name, m.Up, m.Ready, m.Version)
+		state = append(state, m.Name, m.Up, m.Ready, m.Version, m.Standby)
 		if s := m.Status; s != nil {
 			state = append(state, s.Role, s.Reasons, s.SendsHeld, s.NearLimit, s.Disk.State, s.Certificates,
 				s.Backup != nil && s.Backup.Error != "", s.Audit != nil && s.Audit.Error != "")
@@ -72,6 +72,9 @@ func (c *clusterData) live() live {
 		l.set(m.Name, map[string]string{
 			"applied": number(m.Applied), "lag": number(m.LagEntries), "silence": age(m.LastContactMS), "clock": fmt.Sprintf("%+d ms", m.ClockOffsetMS),
 		})
+		if m.Standby {
+			l.set(m.Name, map[string]string{"standby-lag": age(m.StandbyLagMS + 999)}) // rounded up, because it is an upper bound
+		}
 		s := m.Status
 		if s == nil {
 			continue

@@ -64,6 +64,25 @@ func TestMayIRestartOne(t *testing.T) {
 	s.get("/").want(200, "Problems with 1 node", "member-down", "Restart it with its data", "This node (n1) is ready", "2 / 3").lacks("No quorum")
 }
 
+// withStandby is a node whose cluster has a standby that is down.
+type withStandby struct{ oneOfThree }
+
+func (n withStandby) Status() cluster.Status {
+	status := n.oneOfThree.Status()
+	status.Members = append(status.Members, cluster.MemberStatus{Name: "s1", Suffrage: "nonvoter", Standby: true, StandbyLag: 44500 * time.Millisecond})
+	return status
+}
+
+func TestStandbyShowsItsLagAndBlocksNoRestart(t *testing.T) {
+	s := newSite(t)
+	voters := withReports(cluster.Report{Name: "n2", Ready: true}, cluster.Report{Name: "n3", Ready: true})
+	s.serve(s.newPort(func(c *admin.Config, console *console.Config) {
+		voters(c, console)
+		c.Node = withStandby{c.Node.(oneOfThree)}
+	}))
+	s.get("/cluster").want(200, "can be restarted one at a time", "standby-lagging", "45 s").lacks("Do not restart")
+}
+
 func TestTroubleOfAnotherMemberShows(t *testing.T) {
 	body, _ := json.Marshal(admin.Status{
 		Node: "n2", Ready: true, SendsHeld: []string{"disk"}, Backup: &admin.Backup{File: "last", Error: "no space left"},

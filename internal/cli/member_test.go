@@ -17,6 +17,9 @@ const threeMembers = `{"node":"n1","ready":true,"leader":"n1","members":[
 	{"name":"n2","id":"n2/b","peer":"b:1","suffrage":"voter","reason":"refused"},
 	{"name":"n3","id":"n3/c","peer":"c:1","suffrage":"nonvoter","up":true,"lag_entries":7,"version":"v1"}]}`
 
+const laggingStandby = `{"node":"n1","ready":true,"leader":"n1","members":[
+	{"name":"s1","id":"s1/d","peer":"d:1","suffrage":"nonvoter","standby":true,"up":true,"lag_entries":7,"standby_lag_ms":1500}]}`
+
 // TestMemberAndDrainCommands runs the member and drain commands against a fake admin port with scripted responses.
 func TestMemberAndDrainCommands(t *testing.T) {
 	const (
@@ -36,6 +39,8 @@ func TestMemberAndDrainCommands(t *testing.T) {
 		{"member list", threeMembers, "", nil, 0, "n1 n1/a a:1 leader 0 v1 yes up n2 n2/b b:1 voter 0 - - down: refused n3 n3/c c:1 nonvoter 7 v1 no up"},
 		{"member list --json", threeMembers, "", nil, 0, `[{"name":"n1",`},
 		{"status", threeMembers, "", nil, 0, "n3 (nonvoter) 7 entries behind"},
+		{"member list", laggingStandby, "", nil, 0, "s1 s1/d d:1 standby 7 (1.5s)"},
+		{"status", laggingStandby, "", nil, 0, "s1 (standby, lag 1.5s) 7 entries behind"},
 		{
 			"member add n4=d:1", threeMembers, add,
 			[]string{`503 {"error":"no leader"}`, waiting, waiting, catching, done},

@@ -51,6 +51,15 @@ groups:
           summary: "{{ $labels.job }}: member {{ $labels.member }} is more than 10,000 log entries behind"
           runbook: docs/metrics.md#holdfastmemberlags
 
+      # Only the leader reports the lag. The one-minute range keeps the alert active during an election.
+      - alert: HoldfastStandbyLags
+        expr: max by (job, member) (max_over_time(holdfast_standby_lag_seconds[1m])) > 30
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: standby {{ $labels.member }} is more than 30 seconds behind"
+          runbook: docs/metrics.md#holdfaststandbylags
+
       - alert: HoldfastLeaderChanges
         expr: max by (job) (increase(holdfast_raft_leader_changes_total[10m])) > 3
         for: 10m

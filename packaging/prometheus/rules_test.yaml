@@ -67,6 +67,18 @@ tests:
       - {expr: *fired, eval_time: 9m}
       - {expr: *fired, eval_time: 10m, exp_samples: [{labels: '{alertname="HoldfastMemberLags",severity="warning"}', value: 1}]}
 
+  - name: HoldfastStandbyLags
+    interval: 1m
+    input_series:
+      - *up
+      - *ready
+      - {series: 'holdfast_standby_lag_seconds{job="holdfast",instance="n1",member="s1"}', values: 31 91 stale}
+      - {series: 'holdfast_standby_lag_seconds{job="holdfast",instance="n2",member="s1"}', values: _ _ 151+60x5}
+      - {series: 'holdfast_standby_lag_seconds{job="holdfast",instance="n2",member="s2"}', values: 30+0x7}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 1m}
+      - {expr: *fired, eval_time: 2m, exp_samples: [{labels: '{alertname="HoldfastStandbyLags",severity="warning"}', value: 1}]}
+
   - name: HoldfastLeaderChanges
     interval: 1m
     input_series:

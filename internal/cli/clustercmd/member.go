@@ -56,7 +56,11 @@ func (c *memberList) Run(out *cmdutil.Console) error {
 		if !m.Up {
 			state = "down: " + cmp.Or(m.Reason, "no response")
 		}
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\t%s\t%s\t%s\n", m.Name, m.ID, m.Peer, role, m.LagEntries, cmp.Or(m.Version, "-"), encrypted, state)
+		behind := fmt.Sprint(m.LagEntries)
+		if m.Standby {
+			behind += fmt.Sprintf(" (%v)", standbyLag(m))
+		}
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, m.ID, m.Peer, role, behind, cmp.Or(m.Version, "-"), encrypted, state)
 	}
 	return cmdutil.Flush(table)
 }

@@ -287,8 +287,10 @@ func boundText(us int64) string {
 func membersText(members []admin.Member) string {
 	var words []string
 	for _, m := range members {
-		if m.Suffrage == "nonvoter" {
-			m.Name += " (" + m.Membership() + ")"
+		if m.Standby {
+			m.Name += fmt.Sprintf(" (standby, lag %v)", standbyLag(m))
+		} else if m.Suffrage == "nonvoter" {
+			m.Name += " (nonvoter)"
 		}
 		age := time.Duration(m.LastContactMS) * time.Millisecond
 		switch {
@@ -303,6 +305,10 @@ func membersText(members []admin.Member) string {
 		}
 	}
 	return strings.Join(words, ", ")
+}
+
+func standbyLag(m admin.Member) time.Duration {
+	return time.Duration(m.StandbyLagMS) * time.Millisecond
 }
 
 func ofGroup(f func(*admin.Group) string) func(*admin.Status) string {

@@ -17,18 +17,21 @@ import (
 	"holdfast.internal/packaging/tool"
 )
 
-// busyNode is a script that starts a node with every feature that the alert rules watch. It creates a dead-lettered
-// message, a held function, and a topic, a rule and a schedule whose target queue is missing.
-const busyNode = `holdfast cert ca; holdfast cert node n1; mkdir backups
+// busyNode is a script that starts a node with every feature that the alert rules watch. It creates a standby, a
+// dead-lettered message, a held function, and a topic, a rule and a schedule whose target queue is missing.
+const busyNode = `holdfast cert ca; holdfast cert node n1; holdfast cert node n2; mkdir backups
 export HOLDFAST_ROOT_ACCESS_KEY=$(holdfast key generate --secret-file root.secret) HOLDFAST_ROOT_SECRET_KEY_FILE=root.secret
 holdfast serve --insecure --admin-auth always --backup-every 1h --backup-dir backups --audit-log audit.log \
   --cluster n1=10.0.0.1:4568,n2=10.0.0.2:4568 --founder n1 --peer-ca ca.pem --peer-cert n1.pem --peer-key n1-key.pem
+holdfast serve --insecure --node n2 --data n2-data --listen 127.0.0.2:4566 --admin 127.0.0.2:4567 \
+  --cluster n1=10.0.0.1:4568,n2=10.0.0.2:4568 --founder n1 --peer-ca ca.pem --peer-cert n2.pem --peer-key n2-key.pem
 ask() { curl -sS --fail-with-body --retry 10 --aws-sigv4 "aws:amz:us-east-1:$1" --user any:any http://127.0.0.1:4566/ -d "Action=$2"; }
 queue=arn:aws:sqs:us-east-1:000000000000 topic=arn:aws:sns:us-east-1:000000000000:events
 ask sqs 'CreateQueue&QueueName=dead'
 ask sqs 'CreateQueue&QueueName=orders&Attribute.1.Name=RedrivePolicy&Attribute.1.Value={"maxReceiveCount":1,"deadLetterTargetArn":"'$queue':dead"}'
 ask sns 'CreateTopic&Name=events'
 root() { AWS_ACCESS_KEY_ID=$HOLDFAST_ROOT_ACCESS_KEY AWS_SECRET_ACCESS_KEY=$(cat root.secret) holdfast "$@"; }
+root member add n2=10.0.0.2:4568 --standby
 root account set 000000000000 --max-messages 100
 root function bind held http://127.0.0.1:1
 echo 'functions: {held: {ReservedConcurrentExecutions: 0}}' | root apply -
