@@ -56,6 +56,8 @@ type Member struct {
 	Up       bool
 	Reason   string // why the member is not up
 	Applied  uint64
+
+	StandbyLagMS int64 `json:"standby_lag_ms"`
 }
 
 // Digest is the digest of the state at an index.
