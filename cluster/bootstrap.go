@@ -100,6 +100,7 @@ type standing struct {
 	Claim      string     `json:"claim,omitempty"`       // see bootstrapper.claim
 	Encrypted  bool       `json:"encrypted,omitempty"`   // the node's data directory is encrypted
 	EnforcedAt uint64     `json:"enforced_at,omitempty"` // applied index if the node enforces access, or else 0 (see peerAccess)
+	Supersedes []string   `json:"supersedes,omitempty"`  // see store.Identity
 }
 
 // bootstrapRequest asks a node for its bootstrap status. If Promise is set, the node first persists that promise.
@@ -456,6 +457,7 @@ func (f *bootstrapper) standing() standing {
 	others := f.others
 	if s.Stage == member {
 		others, s.Membership, s.EnforcedAt = f.members(), f.membership(), f.enforcedAt()
+		s.Supersedes = f.identity.Supersedes
 	} else if f.elapsed() < f.claimedUntil {
 		s.Claim = f.claim
 	}

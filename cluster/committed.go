@@ -73,8 +73,11 @@ func (g *group) tailContradicts(other raftfsm.History) bool {
 }
 
 // vet checks a leader's request before Raft sees it, and exits the process rather than let Raft overwrite a committed
-// entry. It returns wal.ErrCommitted if the request must not reach Raft.
+// entry. It returns an error if the request must not reach Raft.
 func (g *group) vet(rpc *raft.RPC) error {
+	if g.stores.Identity().SupersededBy != "" { // a connection that was in its handshake can outlive noticeSuperseded
+		return errSuperseded
+	}
 	known := g.history()
 	// Only leaders of the current or a later term must have every committed entry. Raft rejects older leaders itself.
 	term := g.raft.Load().CurrentTerm()

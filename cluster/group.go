@@ -53,10 +53,10 @@ type group struct {
 	admission      *admission
 	groupCommitter *groupCommitter
 
-	raft     atomic.Pointer[raft.Raft] // replaced by reopen
-	asked    raftguard.Outstanding     // unresolved Raft futures, except those of snapshots, which always resolve
-	reopened chan struct{}             // capacity 1; tells follow to switch to the new Raft instance
-	reopens  chan struct{}             // semaphore held by reopen and close while they wait for Raft
+	raft    atomic.Pointer[raft.Raft] // replaced by reopen
+	asked   raftguard.Outstanding     // unresolved Raft futures, except those of snapshots, which always resolve
+	recheck chan struct{}             // capacity 1; tells follow that Raft was reopened, or that this node was fenced
+	reopens chan struct{}             // semaphore held by reopen and close while they wait for Raft
 
 	proposing atomic.Bool   // this node leads, and has taken over cluster time from the previous leader
 	leading   atomic.Bool   // this node also serves: earlier terms are applied, and settings exist
@@ -64,6 +64,8 @@ type group struct {
 	changes   atomic.Uint64 // number of leadership changes
 	transfers atomic.Uint64 // number of leadership transfers that Raft began and resolved
 	compared  sync.Once     // makes compareSettings log only once
+
+	fenceChecked chan struct{} // closed when checkFence has finished
 
 	// installed is the result of the latest installation of a leader's snapshot, or nil if there was none.
 	installed atomic.Pointer[error]
@@ -122,11 +124,12 @@ func openGroup(c groupConfig) (*group, error) {
 		},
 		stable:    &haltingStable{StableStore: c.stores.Stable, elapsed: c.elapsed, failed: c.failed},
 		admission: &admission{pending: c.stores.Bodies.Pending},
-		reopened:  make(chan struct{}, 1),
+		recheck:   make(chan struct{}, 1),
 		reopens:   make(chan struct{}, 1),
 		turnover:  make(chan struct{}),
 
 		asked:        raftguard.Outstanding{Elapsed: c.elapsed},
+		fenceChecked: make(chan struct{}),
 		snapshotting: make(chan struct{}, 1),
 		resends:      raftguard.NewSnapshotBackoff(c.elapsed, nameOf, c.log),
 	}
@@ -229,10 +232,7 @@ func (g *group) reopen(repair func() error) error {
 		return err
 	}
 	g.asked.Begin()
-	select {
-	case g.reopened <- struct{}{}:
-	default:
-	}
+	notify(g.recheck)
 	return nil
 }
 

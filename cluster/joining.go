@@ -38,6 +38,7 @@ func (f *bootstrapper) enter(other standing) {
 		return
 	}
 	id.ClusterID, id.JoinedAt, id.Joining = other.ClusterID, other.Membership.Index, true
+	id.Supersedes = other.Supersedes
 	if f.broken = f.write(id); f.broken != nil {
 		return
 	}

@@ -151,14 +151,14 @@ func (g *group) follow(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-g.reopened:
+		case <-g.recheck:
 			leads = g.isRaftLeader()
 		case leads = <-g.raft.Load().LeaderCh():
 		}
 		led := g.leading.Load()
 		g.lower()
 		switch {
-		case leads:
+		case leads && !g.isRemoved():
 			g.log.Info("this node is now the leader", "term", g.raft.Load().CurrentTerm())
 			g.serve(ctx)
 		case led:
@@ -167,9 +167,9 @@ func (g *group) follow(ctx context.Context) {
 	}
 }
 
-// serve retries takeOver until it succeeds or this node loses leadership.
+// serve retries takeOver until it succeeds, or this node loses leadership or is fenced.
 func (g *group) serve(ctx context.Context) {
-	for ctx.Err() == nil && g.isRaftLeader() {
+	for g.awaitFenceCheck(ctx) && g.isRaftLeader() && !g.isRemoved() {
 		err := g.takeOver(ctx)
 		switch {
 		case err == nil:

@@ -174,8 +174,8 @@ func TestRemoveLeader(t *testing.T) {
 		term := c.list[other].Status().Term
 		for range 2 {
 			c.awaitReason(old, "this node was removed")
-			if _, err := c.list[old].Do(t.Context(), sqs.CreateQueue{Queue: queue}); !errors.Is(err, errNoMember) {
-				t.Errorf("got %v, want %v", err, errNoMember)
+			if _, err := c.list[old].Do(t.Context(), sqs.CreateQueue{Queue: queue}); !errors.Is(err, errRemoved) {
+				t.Errorf("got %v, want %v", err, errRemoved)
 			}
 			time.Sleep(5 * time.Second)
 			c.stop(old)

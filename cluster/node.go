@@ -104,7 +104,7 @@ func (n *Node) clusterID() string {
 // Config.RequestTimeout from now, or ctx's if that is sooner.
 func (n *Node) Do(ctx context.Context, c raftfsm.Command, bodies ...[]byte) (raftfsm.Outcome, error) {
 	if n.group.isRemoved() {
-		return raftfsm.Outcome{}, errNoMember
+		return raftfsm.Outcome{}, n.group.noMemberError()
 	}
 	bare, premises := raftfsm.Unguard(c)
 	if premises != nil {
@@ -165,7 +165,7 @@ func (n *Node) Poll(ctx context.Context, p line.Poll) (Delivery, error) {
 
 func (n *Node) receive(ctx context.Context, p line.Poll) (raftfsm.Outcome, error) {
 	if n.group.isRemoved() {
-		return raftfsm.Outcome{}, errNoMember
+		return raftfsm.Outcome{}, n.group.noMemberError()
 	}
 	began := n.config.Elapsed() - p.Waited
 	if err := n.confirmVersion(ctx); err != nil {
@@ -196,7 +196,7 @@ func (n *Node) AwaitFormed(ctx context.Context) error {
 	default:
 	}
 	if n.group.isRemoved() {
-		return errNoMember
+		return n.group.noMemberError()
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
 	defer cancel()

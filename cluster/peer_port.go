@@ -34,10 +34,11 @@ func (n *Node) openPort(id store.Identity) {
 		write:      n.stores.Identify,
 		bootstrap:  func(servers []raft.Server) error { return n.group.bootstrap(servers) },
 	}
-	gate := &gate{group: func() *group { return n.group }, hangUp: n.hangUp}
+	gate := &gate{group: func() *group { return n.group }, hangUp: n.hangUp, superseded: n.noticeSuperseded}
 	n.port = peer.New(c.PeerListener, peer.Config{
 		Name: c.NodeName, Advertise: n.members.self.Address, ClusterID: n.bootstrapper.clusterID,
 		Credentials: c.PeerCredentials, Logger: c.Logger, Dial: c.peerDial, Gate: gate, Claimed: n.bootstrapper.noteClaim,
+		Supersedes: n.supersedes, Superseded: n.noticeSuperseded,
 	})
 	n.pings = &pings{
 		members: n.members, call: n.call, elapsed: c.Elapsed, log: c.Logger,

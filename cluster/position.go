@@ -28,6 +28,8 @@ type position struct {
 	Membership membership `json:"membership,omitzero"`
 	JoinedAt   uint64     `json:"joined_at,omitempty"` // index of the configuration that added the node; 0 for an initial member
 
+	SupersededBy string `json:"superseded_by,omitempty"` // see store.Identity
+
 	InForce  uint32 `json:"in_force"` // active state version
 	Supports uint32 `json:"supports"` // newest state version that the node's binary supports
 }
@@ -59,7 +61,9 @@ type gate struct {
 	group func() *group
 	// hangUp closes the connections with all members.
 	hangUp func()
-	forks  sync.Map // Raft IDs of members whose conflicting history has been logged
+	// superseded is Node.noticeSuperseded.
+	superseded func(from, successor string)
+	forks      sync.Map // Raft IDs of members whose conflicting history has been logged
 }
 
 // Position implements peer.Gate.
@@ -75,7 +79,7 @@ func (t *gate) position(to string) position {
 		Noted: slices.DeleteFunc(g.stores.Committed.Notes(), func(n store.Note) bool {
 			return nameOf(raft.ServerID(n.RaftID)) != to
 		}),
-		Membership: g.membership(), JoinedAt: g.stores.Identity().JoinedAt,
+		Membership: g.membership(), JoinedAt: g.stores.Identity().JoinedAt, SupersededBy: g.stores.Identity().SupersededBy,
 		InForce: g.machine.Version(), Supports: raftfsm.StateVersion,
 	}
 }
@@ -85,6 +89,9 @@ func (t *gate) Admit(m peer.Meeting) error {
 	var said, theirs position
 	if err := cmp.Or(json.Unmarshal([]byte(m.Mine), &said), json.Unmarshal([]byte(m.Theirs), &theirs)); err != nil {
 		return fmt.Errorf("its handshake is malformed: %w", err)
+	}
+	if theirs.SupersededBy != "" {
+		t.superseded(m.With, theirs.SupersededBy)
 	}
 	g, mine := t.group(), t.position(m.With)
 	if err := g.checkSeats(m, theirs); err != nil {
@@ -119,7 +126,7 @@ func (g *group) checkSeats(m peer.Meeting, theirs position) error {
 	s, _ := g.members.roster().named(m.With)
 	switch {
 	case g.isRemoved():
-		return errRemoved
+		return g.whyRemoved()
 	case g.membership().hasRemoved(raft.ServerID(theirs.RaftID), theirs.JoinedAt):
 		return errOtherRemoved
 	case m.Dialed && !s.is(theirs.RaftID):

@@ -95,7 +95,7 @@ func (g *group) pause(ctx context.Context, p *proposal) bool {
 
 // apply passes an entry to Raft if this node may propose. The caller must call the future's Error method exactly once.
 func (g *group) apply(entry []byte) raft.ApplyFuture {
-	if !g.proposing.Load() {
+	if !g.proposing.Load() || g.isRemoved() {
 		return refused{}
 	}
 	began, ok := g.asked.Ask()

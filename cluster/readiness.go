@@ -146,6 +146,9 @@ func (n *Node) unready() []string {
 		return append(n.strangers(), format1Advice)
 	}
 	reasons := append(n.readiness.reasons(), n.sessionless()...)
+	if n.group.isCheckingFence() {
+		reasons = append(reasons, "checking whether a standby has taken over")
+	}
 	if n.stores.Identity().Joining {
 		reasons = append(reasons, "joining the cluster")
 	}

@@ -25,9 +25,6 @@ var (
 	errRemoved      = errors.New("this node was removed from its cluster")
 	errOtherRemoved = errors.New("it was removed from the cluster")
 	errOtherDir     = errors.New("its data directory is not the one that the member of that name joined with")
-
-	// errNoMember is the error that a removed node returns to its clients.
-	errNoMember = fmt.Errorf("%w: %w", ErrNoLeader, errRemoved)
 )
 
 // departure is the period in which a member reports unready because it is about to be removed. Times are on the elapsed
@@ -66,8 +63,20 @@ func (n *Node) handleLeave(context.Context, string, []byte) []byte {
 	return plainJSON(n.departure.extend(n.config.Elapsed()))
 }
 
-// isRemoved reports whether this node has learned of its removal from the cluster. The flag survives restarts.
+// isRemoved reports whether this node has learned of its removal from the cluster, or that the cluster was superseded.
+// The flag survives restarts.
 func (g *group) isRemoved() bool { return g.stores.Identity().Removed }
+
+// whyRemoved returns the reason why isRemoved is true.
+func (g *group) whyRemoved() error {
+	if g.stores.Identity().SupersededBy != "" {
+		return errSuperseded
+	}
+	return errRemoved
+}
+
+// noMemberError returns the error that a removed node returns to its clients.
+func (g *group) noMemberError() error { return fmt.Errorf("%w: %w", ErrNoLeader, g.whyRemoved()) }
 
 // noticeRemoval persists that this node was removed, if m proves it.
 func (g *group) noticeRemoval(m membership) {
@@ -81,6 +90,9 @@ func (g *group) noticeRemoval(m membership) {
 
 // removedReason returns the status message of a removed node, with advice for the operator.
 func (n *Node) removedReason() string {
+	if n.stores.Identity().SupersededBy != "" {
+		return n.supersededReason()
+	}
 	return fmt.Sprintf("%s: stop it; to add it again, start it with an empty data directory and run %s", errRemoved, memberCommandElsewhere(AddMember, n.members.self))
 }
 

@@ -104,6 +104,7 @@ func (n *Node) join(ctx context.Context) {
 			n.fatal(1, err)
 		}
 	})
+	n.loops.Go(func() { n.checkFence(ctx) })
 	n.loops.Go(func() {
 		if err := n.bootstrapper.run(ctx); err != nil {
 			n.fatal(logErrorCode(err), err)

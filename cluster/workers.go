@@ -28,7 +28,7 @@ func (n *Node) newWorkers() (workers []worker.Worker) {
 		LongPolls: n.line, Tasks: &n.tasks, Memory: n.config.Memory,
 		ReportUnreadable: n.reportUnreadable, Metrics: n.metricStore, AwaitMinute: n.AwaitMinute,
 		// A draining node starts no new work, so that the next leader has little to repeat.
-		MayAct: func() bool { return g.leading.Load() && g.lease.holds() && !n.draining.Load() },
+		MayAct: func() bool { return g.leading.Load() && g.lease.holds() && !n.draining.Load() && !g.isRemoved() },
 	}
 	if n.config.callEndpoint != nil {
 		node.CallEndpoint = n.config.callEndpoint

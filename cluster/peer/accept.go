@@ -86,6 +86,9 @@ func (p *Port) meet(conn net.Conn) (net.Conn, hello, error) {
 // the data that it was compared with. This node's own outgoing connections detect such conflicts reliably.
 func (p *Port) respond(conn net.Conn, h hello) helloResponse {
 	a := helloResponse{verdict: p.judge(conn, h), cluster: p.config.ClusterID(), name: p.config.Name}
+	if a.verdict == refusedCluster && h.kind != kindBootstrap && p.config.Supersedes != nil && p.config.Supersedes(h.cluster) {
+		a.verdict = refusedSuperseded
+	}
 	switch a.verdict {
 	case accepted:
 		p.noteFormat(h.from, false)

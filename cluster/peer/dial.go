@@ -60,6 +60,9 @@ func (p *Port) introduce(ctx context.Context, conn net.Conn, to Target, k kind, 
 			return nil, err
 		}
 	}
+	if a.verdict == refusedSuperseded && k != kindBootstrap && p.config.Superseded != nil && p.judgeResponse(conn, to, h, a) == refusedCluster {
+		p.config.Superseded(to.Name, a.cluster)
+	}
 	if a.verdict != accepted {
 		return nil, &refusedError{a.verdict, a}
 	}

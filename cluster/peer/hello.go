@@ -34,6 +34,7 @@ const (
 	refusedUnformed
 	refusedFormat
 	refusedPosition
+	refusedSuperseded
 )
 
 func (v verdict) String() string {
@@ -52,6 +53,8 @@ func (v verdict) String() string {
 		return "the other node uses format 1, and this node uses format 2"
 	case refusedPosition:
 		return "the data directories of the two nodes are inconsistent"
+	case refusedSuperseded:
+		return "the cluster of the dialing node was superseded in a failover"
 	case refusedKind:
 		return "unknown connection type"
 	}

@@ -59,6 +59,12 @@ type Config struct {
 	// Claimed, if not nil, is called when this node has no cluster and a member of a cluster dials it as a fellow
 	// member.
 	Claimed func(by, cluster string)
+	// Supersedes, if not nil, reports whether this node's cluster has taken over from the one with that ID. Members of
+	// that cluster are told so when they dial this node.
+	Supersedes func(cluster string) bool
+	// Superseded, if not nil, is called when a node that this node has dialed as a fellow member proves its name and
+	// responds that its cluster, successor, has taken over.
+	Superseded func(from, successor string)
 	// Credentials secures incoming and outgoing connections. If it is nil, connections are unencrypted, and the node
 	// names and cluster ID in a handshake are trusted without proof.
 	Credentials *Credentials

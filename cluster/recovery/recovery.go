@@ -46,8 +46,10 @@ func foreignError(a, b store.SurveyedDir) error {
 	return fmt.Errorf("%q belongs to cluster %s, but %q belongs to cluster %s; %s", a.Dir, a.Identity.ClusterID, b.Dir, b.Identity.ClusterID, advice)
 }
 
-// Needed reports whether f needs recovery, that is, whether it is not already a single-node cluster.
-func Needed(f store.SurveyedDir) bool { return !slices.Equal(f.Voters, []string{f.Identity.RaftID}) }
+// Needed reports whether f needs recovery, that is, whether it is not already a single-node cluster that can serve.
+func Needed(f store.SurveyedDir) bool {
+	return !slices.Equal(f.Voters, []string{f.Identity.RaftID}) || f.Identity.SupersededBy != ""
+}
 
 // Loss describes the data that a cluster recovered from a directory lacks, or may lack.
 type Loss struct {
@@ -56,6 +58,8 @@ type Loss struct {
 	Unseen []string `json:"unseen,omitempty"`
 	// Removed is set if the directory belongs to a former member, so the cluster continued without it.
 	Removed bool `json:"removed,omitempty"`
+	// SupersededBy is the ID of the cluster that has taken over from the directory's, if any. Its writes are missing.
+	SupersededBy string `json:"superseded_by,omitempty"`
 	// Entries is the number of entries known to be committed after the directory's last entry.
 	Entries uint64 `json:"entries"`
 	// Diverged lists the directories that applied different entries, for example after a stale directory was reused.
@@ -67,13 +71,14 @@ type Loss struct {
 // Assess returns what recovering from chosen may lose. The directory must have passed Check, and must not be
 // Unfinished.
 func Assess(chosen store.SurveyedDir, others []store.SurveyedDir) Loss {
-	loss := Loss{Removed: chosen.Identity.Removed, Bodies: chosen.DamagedBodies}
+	loss := Loss{Removed: chosen.Identity.Removed && chosen.Identity.SupersededBy == "", Bodies: chosen.DamagedBodies}
 	unseen, committed := slices.Clone(chosen.Voters), chosen.Index
 	for _, f := range append([]store.SurveyedDir{chosen}, others...) {
 		if f.Empty {
 			continue
 		}
 		unseen = slices.DeleteFunc(unseen, func(id string) bool { return id == f.Identity.RaftID })
+		loss.SupersededBy = cmp.Or(loss.SupersededBy, f.Identity.SupersededBy)
 		for _, note := range f.Heard {
 			committed = max(committed, note.Committed)
 		}

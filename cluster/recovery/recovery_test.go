@@ -58,6 +58,8 @@ func TestAssess(t *testing.T) {
 	replaced.Identity.RaftID, emptied.Empty, ofTwo.Voters = "n2/0", true, n1.Voters[:2]
 	removed := ofTwo
 	removed.Identity.Removed = true
+	standby, superseded := directory("s1", 3, 50), n1
+	superseded.Identity.Removed, superseded.Identity.SupersededBy = true, "next"
 	minority := Loss{Unseen: []string{"n2", "n3"}}
 	for name, test := range map[string]struct {
 		shown directories
@@ -70,6 +72,8 @@ func TestAssess(t *testing.T) {
 		"two of three":          {directories{n1, n2}, Loss{}},
 		"one of two":            {directories{ofTwo}, Loss{}},
 		"removed":               {directories{removed}, Loss{Removed: true}},
+		"a standby":             {directories{standby}, Loss{Unseen: []string{"n1", "n2", "n3"}}},
+		"superseded":            {directories{superseded, n2}, Loss{SupersededBy: "next"}},
 		"heard of more":         {directories{n1, witness}, Loss{Entries: 7}},
 		"applied other entries": {directories{n1, diverged}, Loss{Diverged: []string{"n2"}}},
 	} {

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -30,6 +31,8 @@ type ForceNewOptions struct {
 	// Minority is set if a majority may have continued without this directory, and overwritten the entries that the
 	// directory does not know to be committed.
 	Minority bool
+	// Supersede makes the new cluster fence the members of the directory's old cluster. Only ForceNew uses it.
+	Supersede bool
 
 	Encrypt    bool // see Config.Encrypt
 	MasterKeys *keyring.Ring
@@ -100,6 +103,11 @@ func (s *Stores) forceNew(ctx context.Context, dir, command string, r ForceNewOp
 	}
 	gap := newIdentifierGap()
 	id, index, term := mintIdentity(r.NodeName, false), last+gap, extent.Term+1
+	old := s.Identity()
+	id.Supersedes = old.Supersedes
+	if r.Supersede && !slices.Contains(old.Supersedes, old.ClusterID) {
+		id.Supersedes = append(slices.Clone(old.Supersedes), old.ClusterID)
+	}
 	if s.Encrypted {
 		id.Format = encryptedFormat
 	}
@@ -109,6 +117,7 @@ func (s *Stores) forceNew(ctx context.Context, dir, command string, r ForceNewOp
 	machine.SkipIdentifiers(gap)
 	for _, step := range []func() error{
 		func() error { return markUnfinished(dir, command) },
+		func() error { return s.Amend(func(old *Identity) { old.Supersedes = id.Supersedes }) }, // in case a repeat omits the option
 		func() error { return s.Stable.SetUint64(KeyCurrentTerm, term) },
 		func() error { return s.seal(machine, index, term, id) },
 		func() error { return errors.Join(os.RemoveAll(filepath.Join(dir, CommittedFile)), syncDir(dir)) },

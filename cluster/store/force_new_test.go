@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"testing"
 	"time"
 
@@ -68,6 +69,29 @@ func TestForceNewCutOffAtEveryStep(t *testing.T) {
 		testenv.Must(t, err)
 		if id.ClusterID == old.ClusterID || settings.ClusterID != id.ClusterID || settings.Region != region || oldest != 0 {
 			t.Errorf("again after %d steps: got %+v, a state of %s in %s, a log from %d", steps, id, settings.ClusterID, settings.Region, oldest)
+		}
+	}
+}
+
+func TestInterruptedForceNewStillSupersedesTheOldCluster(t *testing.T) {
+	for _, repeated := range []bool{true, false} {
+		remembered := 0
+		for steps := 0; ; steps++ {
+			dir, old := formedDir(t, "eu-west-1")
+			if _, err := store.ForceNew(&fuse{t.Context(), steps}, dir, store.ForceNewOptions{Supersede: true}); !errors.Is(err, context.Canceled) {
+				testenv.Must(t, err)
+				break
+			}
+			made, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{Supersede: repeated})
+			testenv.Must(t, err)
+			if slices.Contains(made.Identity.Supersedes, old.ClusterID) {
+				remembered++
+			} else if repeated || remembered > 0 {
+				t.Errorf("again after %d steps: got %v, want %s", steps, made.Identity.Supersedes, old.ClusterID)
+			}
+		}
+		if remembered < 2 {
+			t.Errorf("option repeated: %v: it was kept after %d steps only", repeated, remembered)
 		}
 	}
 }

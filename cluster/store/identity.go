@@ -29,7 +29,7 @@ const IdentityFile = "node.json"
 
 // Identity identifies the node and cluster that a data directory belongs to. It is written when the directory is
 // created and when its format is upgraded. A member also rewrites it when it promises to bootstrap a cluster, completes
-// the bootstrap, joins a cluster, or is removed.
+// the bootstrap, joins a cluster, or is removed or superseded.
 type Identity struct {
 	Format    int    `json:"format"`
 	Name      string `json:"name"`
@@ -47,6 +47,12 @@ type Identity struct {
 	Joining bool `json:"joining,omitempty"`
 	// Removed is set permanently when the node learns that it is no longer a member.
 	Removed bool `json:"removed,omitempty"`
+	// SupersededBy is the ID of the cluster that has taken over from this node's. Removed is set with it, so that a
+	// release without this field does not serve either.
+	SupersededBy string `json:"superseded_by,omitempty"`
+	// Supersedes lists the IDs of the clusters from which this one, or one of its predecessors, has taken over, oldest
+	// first. A node that joins copies the list.
+	Supersedes []string `json:"supersedes,omitempty"`
 }
 
 // Founder is a bootstrap node: one of the initial members of a cluster.
@@ -89,6 +95,8 @@ func (id Identity) fits(name string, member bool) error {
 		return fmt.Errorf("%w: %s is incomplete", ErrIdentity, IdentityFile)
 	case id.Name != name:
 		return fmt.Errorf("%w: it belongs to node %q, not to %q", ErrIdentity, id.Name, name)
+	case !member && id.SupersededBy != "":
+		return fmt.Errorf("%w: its cluster was superseded by cluster %s in a failover; to read its messages, run holdfast export on it", ErrIdentity, id.SupersededBy)
 	case !member && id.Removed:
 		return fmt.Errorf("%w: it belongs to a node that was removed from its cluster", ErrIdentity)
 	case !member && (id.Forming || id.Joining):

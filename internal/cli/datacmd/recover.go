@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"holdfast.internal/cluster/keyring"
 	"holdfast.internal/cluster/recovery"
@@ -19,8 +20,9 @@ import (
 type RecoverCommand struct {
 	cmdutil.JSONFlag
 	MasterKeyFlag
-	DryRun bool     `env:"-" help:"Compare the directories and report what may be missing, without changing anything."`
-	Dirs   []string `arg:"" name:"dir" type:"path" help:"Data directories of stopped members. The first is recovered unless another is newer; the others are only read."`
+	DryRun    bool     `env:"-" help:"Compare the directories and report what may be missing, without changing anything."`
+	Supersede bool     `env:"-" help:"Fence the old cluster, as in a failover to a standby: its members stop serving for good once they reach the recovered node."`
+	Dirs      []string `arg:"" name:"dir" type:"path" help:"Data directories of stopped members. The first is recovered unless another is newer; the others are only read."`
 }
 
 // Run turns the first directory into a single-node cluster. With --dry-run it only checks that this is possible.
@@ -35,17 +37,22 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	}
 	chosen, others := directories[0], directories[1:]
 	report, refusal := newRecoverReport(directories), recovery.Check(chosen, others)
+	if refusal == nil && c.Supersede && !recovery.Needed(chosen) && len(chosen.Identity.Supersedes) == 0 {
+		refusal = fmt.Errorf("%q is the only voter of its cluster, so it has no old cluster to supersede: "+
+			"if it was recovered without --supersede, keep the old members stopped", chosen.Dir)
+	}
 	switch {
 	case refusal != nil:
 		report.Outcome = recoverRefused
 		refusal = fmt.Errorf("%w; nothing was changed", refusal)
 	case !recovery.Needed(chosen):
-		report.Outcome = recoverNeedless
+		report.Outcome, report.Supersedes = recoverNeedless, chosen.Identity.Supersedes
 		if report.needs, err = readStartNeeds(out.Ctx, dataDirectory(chosen.Dir, keys)); err != nil {
 			return fmt.Errorf("%w; nothing was changed", err)
 		}
 	case !chosen.Unfinished:
 		report.Loss = new(recovery.Assess(chosen, others))
+		report.unfenced = !c.Supersede && !chosen.Identity.Removed && !slices.Contains(chosen.Voters, chosen.Identity.RaftID)
 	}
 	// Print the findings first, because recovery destroys the evidence for them and may be interrupted.
 	findings := out.Stdout
@@ -58,11 +65,14 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	if report.Outcome == recoverPossible && !c.DryRun {
 		_, _ = fmt.Fprintf(out.Stderr, "recovering %q\n", chosen.Dir)
 		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // Loss is unknown when resuming an interrupted recovery, so assume a minority
-		made, err := store.ForceNew(out.Ctx, chosen.Dir, store.ForceNewOptions{Minority: minority, MasterKeys: keys, Services: services.All().Registry()})
+		made, err := store.ForceNew(out.Ctx, chosen.Dir, store.ForceNewOptions{
+			Minority: minority, Supersede: c.Supersede, MasterKeys: keys, Services: services.All().Registry(),
+		})
 		if err != nil {
 			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
 		}
 		report.Outcome, report.ClusterID, report.needs = recoverDone, made.Identity.ClusterID, made.Needs
+		report.Supersedes = made.Identity.Supersedes
 	}
 	if c.JSON {
 		return errors.Join(refusal, cmdutil.WriteJSON(out.Stdout, report))

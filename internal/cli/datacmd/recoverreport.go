@@ -26,8 +26,11 @@ type recoverReport struct {
 	Dirs      []shownDir     `json:"folders"` // the directory chosen for recovery comes first
 	Loss      *recovery.Loss `json:"loss,omitempty"`
 	ClusterID string         `json:"cluster_id,omitempty"` // ID of the new cluster
+	// Supersedes lists the IDs of the clusters that the recovered node fences, including those of earlier failovers.
+	Supersedes []string `json:"supersedes,omitempty"`
 
-	needs store.StartNeeds // keys needed to start a node on the chosen directory
+	needs    store.StartNeeds // keys needed to start a node on the chosen directory
+	unfenced bool             // the chosen directory is probably a standby's, and --supersede is not set
 }
 
 // shownDir is the JSON form of a store.SurveyedDir. It describes the directory before recovery.
@@ -73,6 +76,9 @@ func (r *recoverReport) writeFindings(w io.Writer) error {
 	if r.Loss != nil {
 		_, _ = fmt.Fprintln(table, strings.Join(lossLines(*r.Loss, r.Dirs[0].Time), "\n"))
 	}
+	if r.unfenced {
+		_, _ = fmt.Fprintln(table, "Without --supersede, the old members serve again when they restart. A failover to a standby needs that flag.")
+	}
 	return cmdutil.Flush(table)
 }
 
@@ -84,6 +90,9 @@ func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
 	}
 	if loss.Removed {
 		lines = append(lines, "Missing: all writes after this member was removed from the cluster.")
+	}
+	if loss.SupersededBy != "" {
+		lines = append(lines, fmt.Sprintf("Missing: all writes to cluster %s, which has superseded this one. Stop it first, or both will serve.", loss.SupersededBy))
 	}
 	if loss.Entries > 0 {
 		lines = append(lines, fmt.Sprintf("Missing: at least %d later entries, which other members had committed.", loss.Entries))
@@ -108,14 +117,22 @@ func lossLines(loss recovery.Loss, last time.Time) (lines []string) {
 func (r *recoverReport) conclusion() string {
 	f := r.Dirs[0]
 	serve := startCommand(f.Node, f.Dir, r.needs)
+	start := "Start it with its usual flags, or as a single node:\n" + serve
+	if len(r.Supersedes) > 0 { // a single node has no peer port, so it would fence nothing
+		start = fmt.Sprintf("Start it with its usual flags, including --cluster: the members of cluster %s stop serving only once they reach its peer port.\n",
+			strings.Join(r.Supersedes, " and "))
+	}
 	switch r.Outcome {
 	case recoverPossible:
 		return fmt.Sprintf("%q can be recovered. Nothing was changed.\n", f.Dir)
 	case recoverNeedless:
+		if len(r.Supersedes) > 0 {
+			return fmt.Sprintf("%q is already recovered. Nothing was changed. %s", f.Dir, start)
+		}
 		return fmt.Sprintf("%q is already a single-node cluster. Nothing was changed. Start it with:\n%s", f.Dir, serve)
 	case recoverDone:
-		return fmt.Sprintf("Recovered as the new cluster %s. Start it with its usual flags, or as a single node:\n%s"+
-			"Start the other nodes with empty data directories and add them (see holdfast member add --help). Never start them on their old directories.\n", r.ClusterID, serve)
+		return fmt.Sprintf("Recovered as the new cluster %s. %s"+
+			"Start the other nodes with empty data directories and add them (see holdfast member add --help). Never start them on their old directories.\n", r.ClusterID, start)
 	}
 	return ""
 }
