@@ -96,7 +96,8 @@ func (id Identity) fits(name string, member bool) error {
 	case id.Name != name:
 		return fmt.Errorf("%w: it belongs to node %q, not to %q", ErrIdentity, id.Name, name)
 	case !member && id.SupersededBy != "":
-		return fmt.Errorf("%w: its cluster was superseded by cluster %s in a failover; to read its messages, run holdfast export on it", ErrIdentity, id.SupersededBy)
+		return fmt.Errorf("%w: its cluster was superseded by cluster %s in a failover; to read its messages, run holdfast export on it",
+			ErrIdentity, id.SupersededBy)
 	case !member && id.Removed:
 		return fmt.Errorf("%w: it belongs to a node that was removed from its cluster", ErrIdentity)
 	case !member && (id.Forming || id.Joining):

@@ -96,6 +96,9 @@ func (s *Status) Facts() trouble.Node {
 		}
 	}
 	for _, m := range s.Members {
+		if s.Role == "removed" {
+			break // the node has stopped pinging, and must not advise replacing the standby that superseded it
+		}
 		if m.SigningPercent > 0 {
 			n.Signing = append(n.Signing, trouble.SigningMember{Name: m.Name, Percent: m.SigningPercent})
 		}

@@ -30,8 +30,8 @@ func TestStandbyPage(t *testing.T) {
 	primary[0].AwaitReady()
 	recoveryGet(t, primary[0].API+"/?Action=CreateQueue&QueueName=q")
 	send(primary[0], "replicated")
-	p.Await("the state version of standbys", func() bool {
-		said, _ := p.Try("holdfast member add s1=10.1.0.1:4568 --standby --wait 1ms")
+	p.Await("the state version of standbys", func() bool { // the cluster may have bootstrapped at an older one
+		said, _ := p.Try("holdfast member promote s1")
 		return !strings.Contains(said, "state version")
 	})
 	testenv.Contains(t, p.Run("--standby"), "s1 is a standby")
@@ -57,6 +57,9 @@ func TestStandbyPage(t *testing.T) {
 	}
 	for _, s := range primary {
 		p.Await("the fence", func() bool { return strings.Contains(recoveryGet(t, s.Admin+"/status"), "holdfast export") })
+		if said, _ := p.Try("holdfast doctor --admin " + s.Admin); !strings.Contains(said, "superseded") || strings.Contains(said, "member-down") {
+			t.Errorf("want a diagnosis that blames no other node, got:\n%s", said)
+		}
 		s.Stop()
 	}
 	testenv.Contains(t, p.Run("export")+p.Shell("cat old.jsonl"), "within-the-lag")
