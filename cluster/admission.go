@@ -11,9 +11,6 @@ const (
 	// maxHeld limits the total bytes of state-growing commands that are admitted but not yet completed.
 	maxHeld = 16 << 20
 
-	// maxPendingBodies limits the bytes of message bodies that are not yet saved in a snapshot.
-	maxPendingBodies = 192 << 20
-
 	// commandOverhead is the number of bytes that admission adds to the encoded size of each command.
 	commandOverhead = 256
 )
@@ -24,6 +21,8 @@ type shortage struct {
 	// acceptedPending is the size of unsaved bodies, in bytes, at which already accepted work must wait too. It is a
 	// threshold rather than a flag because bodies grow too fast to be checked only at each gauge reading.
 	acceptedPending int64
+	// bodyLimit is the corresponding threshold for new work. It is 0 before the first reading.
+	bodyLimit int64
 }
 
 // admission applies backpressure to state-growing commands before they are proposed. New work waits in FIFO order.
@@ -167,7 +166,19 @@ func (a *admission) letIn() {
 func (a *admission) fits(size int64) bool {
 	return !a.short.disk && !a.short.memory &&
 		(a.held == 0 || a.held+size <= maxHeld) &&
-		a.pending() < maxPendingBodies
+		!a.isAtBodyLimit()
+}
+
+// isAtBodyLimit reports whether the unsaved bodies have reached their limit. The caller holds mu.
+func (a *admission) isAtBodyLimit() bool {
+	return a.pending() >= max(a.short.bodyLimit, minPendingBodies)
+}
+
+// waitsForSnapshot reports whether new work is throttled until a snapshot has saved the bodies.
+func (a *admission) waitsForSnapshot() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.isAtBodyLimit()
 }
 
 // Reasons for backpressure, in the order in which they are reported. A burst that only waits for earlier commands to
@@ -191,7 +202,7 @@ func (a *admission) reasons() (why []string) {
 	if a.short.memory {
 		why = append(why, HeldForMemory)
 	}
-	if a.pending() >= maxPendingBodies {
+	if a.isAtBodyLimit() {
 		why = append(why, HeldForBodies)
 	}
 	return why

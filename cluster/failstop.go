@@ -138,6 +138,9 @@ type raftMachine struct {
 	last      atomic.Int64 // pause caused by the latest snapshot, in ns
 	most      atomic.Int64 // longest pause caused by a snapshot, in ns
 
+	applyTime    atomic.Int64 // total time spent applying entries, without the wait for their fsync, in ns
+	snapshotTime atomic.Int64 // total time spent taking snapshots, in ns
+
 	snapshotTimer snapshotTimer
 	fanOuts       chan struct{} // capacity 1; see signalFanOuts
 
@@ -173,8 +176,10 @@ func (m *raftMachine) ApplyBatch(entries []*raft.Log) []any {
 			m.membership.note(e.Index, raft.DecodeConfiguration(e.Data))
 		}
 	}
+	began := m.elapsed()
 	failpoint.Pass(failpoint.BeforeApply)
 	applied := m.Machine.ApplyBatch(entries)
+	m.applyTime.Add(int64(m.elapsed() - began))
 	failpoint.Pass(failpoint.AfterApply)
 	if err := m.committed.SetMark(m.History().Mark()); err != nil { // must be recorded before any response is sent
 		m.failed(err)

@@ -93,7 +93,7 @@ func TestStartRefusesMembersThatNobodyWrote(t *testing.T) {
 // An entry that cannot be applied terminates the node. ApplyBatch never returns, so Raft cannot acknowledge it.
 func TestEntryThatCannotBeApplied(t *testing.T) {
 	failed := make(chan error, 1)
-	m := &raftMachine{Machine: raftfsm.New(wal.NewBodies(), nil), failed: func(err error) { failed <- err }}
+	m := &raftMachine{Machine: raftfsm.New(wal.NewBodies(), nil), elapsed: bubbleConfig().Elapsed, failed: func(err error) { failed <- err }}
 	m.awaitDurable = func(uint64) error { return nil }
 	returned := make(chan struct{})
 	go func() {

@@ -31,6 +31,8 @@ type gauges struct {
 	log       *slog.Logger
 	// majority reports whether isShort holds for the disks of a majority of the voters; own is this node's disk.
 	majority func(own diskState, isShort func(diskState) bool) bool
+	// up returns the latest ping responses of the other members that are up.
+	up func() []pong
 	// scarce is called after each sample with whether this node's disk is below its reserve.
 	scarce func(low bool)
 
@@ -115,7 +117,8 @@ func (d diskState) isExhausted() bool {
 // new work, so that one large fan-out cannot block all sends.
 func (g *gauges) shortage(r reading) shortage {
 	own := diskState{r.lowDisk, r.free, g.reserve}
-	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: max(bodiesForSnapshot(g.memory)/2*3, snapshotScarceBytes)}
+	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, bodyLimit: bodyLimit(g.memory, g.up())}
+	s.acceptedPending = acceptedBodyLimit(g.memory, s.bodyLimit)
 	share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
 	switch {
 	case g.majority(own, diskState.isExhausted), r.fullHeap && int64(g.machine.Usage()[usage.Messages].Memory) >= share:

@@ -198,8 +198,10 @@ func (g *group) guard(transport raftguard.Transport) *raftguard.Guard {
 func (g *group) takeSnapshot() error {
 	g.snapshotting <- struct{}{}
 	defer func() { <-g.snapshotting }()
-	g.guarded.snapshotTimer.begin(g.elapsed())
+	began := g.elapsed()
+	g.guarded.snapshotTimer.begin(began)
 	err := g.raft.Load().Snapshot().Error()
+	g.guarded.snapshotTime.Add(int64(g.elapsed() - began))
 	if err == nil || errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		g.guarded.snapshotTimer.succeed(g.elapsed())
 	}

@@ -119,6 +119,10 @@ type groupCommitter struct {
 	pool    sync.Pool // pool of *proposal
 
 	commands, entries, bytes atomic.Uint64
+
+	// occupied grows by one nanosecond per nanosecond while every lane has a full entry in flight, and proportionally
+	// slower with fewer or smaller entries.
+	occupied atomic.Int64
 }
 
 // newGroupCommitter returns a groupCommitter whose lanes run until close.
@@ -223,6 +227,8 @@ func (c *groupCommitter) isClosed() bool {
 }
 
 // lane proposes entries, one at a time, until the group committer is closed and its queue is empty.
+//
+//nolint:forbidigo // occupied is sampled by a ticker, so it must come from the timers' clock
 func (c *groupCommitter) lane() {
 	var batch []*proposal
 	for {
@@ -232,9 +238,11 @@ func (c *groupCommitter) lane() {
 			<-c.packing
 			return
 		}
+		began, share := time.Now(), fullness(batch)/maxEntriesInFlight // apply blocks while Raft writes the previous entry
 		future := c.apply(c.pack(batch))
 		<-c.packing
 		c.respond(batch, future)
+		c.occupied.Add(int64(share * float64(time.Since(began))))
 		clear(batch)
 	}
 }
@@ -326,6 +334,19 @@ func (c *groupCommitter) respond(batch []*proposal, future raft.ApplyFuture) {
 		p.done <- struct{}{} // the caller owns p from here on
 	}
 	c.release(held)
+}
+
+// fullness returns the size of a batch as a fraction of the number of such commands that fit in one entry.
+func fullness(batch []*proposal) float64 {
+	n, size, steps := len(batch), 0, 0
+	for _, p := range batch {
+		size, steps = size+len(p.command), steps+p.steps
+	}
+	fit := n * maxEntrySize / max(size, 1)
+	if steps > 0 {
+		fit = min(fit, n*sns.MaxSteps/steps)
+	}
+	return float64(n) / float64(max(fit, n))
 }
 
 // landed records that an entry with the given number of commands finished after the given commit latency. If nothing

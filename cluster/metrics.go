@@ -1,6 +1,10 @@
 package cluster
 
-import "holdfast.internal/sqs"
+import (
+	"time"
+
+	"holdfast.internal/sqs"
+)
 
 // Metrics are counters since the process began, for the metrics endpoint.
 type Metrics struct {
@@ -12,6 +16,8 @@ type Metrics struct {
 	Snapshots     uint64
 	Panics        uint64 // commands that panicked in the state machine
 	Fsyncs        Histogram
+	ApplyTime     time.Duration // spent applying entries
+	SnapshotTime  time.Duration // spent taking snapshots, including those that failed
 	// EmptyReceives counts empty receives per queue. The counts are not replicated, because most empty receives write
 	// no log entry.
 	EmptyReceives map[sqs.QueueKey]uint64
@@ -29,6 +35,8 @@ func (n *Node) Metrics() Metrics {
 		Snapshots:     n.snapshotter.taken.Load(),
 		Panics:        n.machine.Panics(),
 		Fsyncs:        n.fsyncs.snapshot(),
+		ApplyTime:     time.Duration(n.group.guarded.applyTime.Load()),
+		SnapshotTime:  time.Duration(n.group.guarded.snapshotTime.Load()),
 		EmptyReceives: n.line.EmptyReceives(),
 	}
 }

@@ -48,6 +48,7 @@ type Node struct {
 	clock         *clock.Clock
 	gauges        *gauges
 	snapshotter   *snapshotter
+	capacity      capacity
 	fsyncs        *histogram
 	workers       []worker.Worker
 	tasks         worker.Tasks

@@ -50,6 +50,8 @@ type pong struct {
 	Stall     string `json:"stall,omitempty"` // set by a leader: why it cannot commit
 	Unfit     string `json:"unfit,omitempty"` // why the member should not lead (see whyNotLead)
 
+	Memory int64 `json:"memory,omitempty"` // the member's memory limit, in bytes (see bodyLimit)
+
 	Ports    []string                `json:"ports,omitempty"` // the member's peer and admin ports
 	Supports uint32                  `json:"supports"`        // newest state version that the member's binary supports
 	InForce  uint32                  `json:"in_force"`        // state version of the member's applied state
@@ -215,7 +217,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 		MasterKeys: n.Keyring().Fingerprints(), Encrypted: n.stores.Encrypted, Console: n.config.Console, EnforcedAt: n.enforcedAt(),
 	}
-	p.SigningPercent = n.signingPercent()
+	p.SigningPercent, p.Memory = n.signingPercent(), n.config.Memory
 	p.Ready, p.Unfit, p.KeyFile = len(n.ownReasons()) == 0, n.whyNotLead(), n.lastKeyFile()
 	if p.Unfit != "" {
 		// A leader of an older release ignores Unfit, but transfers only to a member with space above its reserve.

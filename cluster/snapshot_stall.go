@@ -17,7 +17,7 @@ const (
 // none.
 func (n *Node) snapshotStall() string {
 	waited, overdue := n.group.guarded.snapshotTimer.overdue(n.config.Elapsed())
-	if !overdue || n.group.admission.pending() < maxPendingBodies && !n.gauges.read().fullHeap {
+	if !overdue || !n.group.admission.waitsForSnapshot() && !n.gauges.read().fullHeap {
 		return ""
 	}
 	return fmt.Sprintf("sends are waiting for a snapshot that has not succeeded in %s", waited.Round(time.Second))

@@ -20,8 +20,9 @@ const (
 	// snapshotLogBytes is how many bytes of new log make a snapshot due, and thus about how much a restart replays.
 	snapshotLogBytes = 64 << 20
 
-	// snapshotBodyBytes is how many bytes of unsaved bodies make a snapshot due. Backpressure starts at twice that.
-	snapshotBodyBytes = maxPendingBodies / 2
+	// snapshotBodyBytes is how many bytes of unsaved bodies make a snapshot due. Backpressure starts at twice that,
+	// or later (see bodyLimit).
+	snapshotBodyBytes = minPendingBodies / 2
 
 	// A snapshot is also due when unsaved bodies take 1/snapshotMemoryShare of the memory limit. With a small limit,
 	// backpressure would otherwise stop sends before any other trigger is reached.

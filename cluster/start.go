@@ -66,7 +66,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	tickProposer := &tickProposer{group: n.group, command: n.tickCommand, log: c.Logger}
 	loops := []func(context.Context){
 		n.group.follow, n.gauges.run, tickProposer.run, n.snapshotter.run, n.runWorkers, n.events.Run, n.recorder.Load().Run,
-		func(ctx context.Context) { n.keyUses.Run(ctx, n) }, n.warnOfSecrets, n.removeOldMasterKeys, n.logStalls,
+		func(ctx context.Context) { n.keyUses.Run(ctx, n) }, n.warnOfSecrets, n.removeOldMasterKeys, n.logStalls, n.watchCapacity,
 	}
 	if n.gateway != nil {
 		loops = append(append(loops, n.group.keepNotes), n.gateway.loops()...)
@@ -162,8 +162,8 @@ func (n *Node) open(dog *watchdog) (err error) {
 	}
 	opened.Store(true)
 	n.gauges = &gauges{
-		state: stateMemory{buffers: n.bufferedBytes},
-		free:  c.FreeDisk, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk,
+		state: stateMemory{buffers: n.bufferedBytes}, up: n.members.up,
+		free: c.FreeDisk, memory: c.Memory, reserve: c.DiskReserve, majority: n.members.lowDisk,
 		admission: n.group.admission, machine: n.machine, log: c.Logger, scarce: n.stores.DiskIsScarce,
 		elapsed: c.Elapsed, stored: func() (int64, int64) { return n.stores.LogBytes(), n.stores.Segments().Bytes },
 	}

@@ -42,6 +42,10 @@ type Status struct {
 	Secrets   SecretsStatus
 	Encrypted bool // whether the data directory is encrypted
 
+	// NearCapacity maps each of the CapacityStages that is nearly saturated to the percentage of the last ten minutes for
+	// which it was busy or, for snapshots, throttled sends.
+	NearCapacity map[string]int
+
 	// MasterKeys lists the master keys held by this node and by each member that is up.
 	MasterKeys []MemberKeys
 
@@ -154,6 +158,7 @@ func (n *Node) Status() Status {
 		s.Format.Current = 1 // the log may not be applied yet, so the state's version is unreliable
 	}
 	s.Ready, s.Reasons = n.Ready()
+	s.NearCapacity = n.capacity.nearStages()
 	s.Members, s.MasterKeys = n.memberStatus(group, s.Time.WallOffset), n.memberKeys()
 	n.machine.View(func(v raftfsm.View) {
 		s.Totals, s.Topics = v.Queues().Totals(s.Time.Cluster), v.Topics().Totals()

@@ -57,6 +57,9 @@ type Node struct {
 	ResourceErrors        []string      // errors from applying the node's resources file
 	PlainAdminPort        bool          // the admin port is reachable over the network without TLS
 	LastUnsentSMS         sqs.Time      // time of the last publish to a phone number through this node; 0 if none
+
+	// NearCapacity maps each nearly saturated stage to a percentage of the last ten minutes.
+	NearCapacity map[string]int
 }
 
 // Backups is the state of a node's backup schedule.

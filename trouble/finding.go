@@ -82,6 +82,7 @@ const (
 	memberDown
 	memberBehind
 	diskLow
+	nearCapacity
 	signingLoad
 	certificateExpiring
 	memberNotEncrypted
@@ -152,6 +153,7 @@ var kinds = [...]rule{
 	memberDown:             {"member-down", Warning},
 	memberBehind:           {"member-behind", Warning},
 	diskLow:                {"disk-low", Warning},
+	nearCapacity:           {"near-capacity", Warning},
 	signingLoad:            {"signing-load", Warning},
 	certificateExpiring:    {"certificate-expiring", Warning},
 	memberNotEncrypted:     {"member-not-encrypted", Warning},

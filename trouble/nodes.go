@@ -18,6 +18,7 @@ func (r *Report) examineNodes() {
 	down, unusable := map[string]bool{}, map[string]bool{}
 	for _, n := range r.facts.Nodes {
 		r.examineNode(n)
+		r.examineCapacity(n)
 		r.examineUnsentSMS(n)
 		r.examineResources(n)
 		r.examineAdminPort(n)

@@ -70,6 +70,14 @@ var nodeMetrics = []metric{
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Snapshots) },
 	},
 	{
+		description("raft_snapshot_seconds_total", "Time spent taking snapshots, most of it in the background."), prometheus.CounterValue,
+		func(_ *cluster.Status, m *cluster.Metrics) float64 { return m.SnapshotTime.Seconds() },
+	},
+	{
+		description("raft_apply_seconds_total", "Time spent applying Raft log entries. Apply is serial, so a rate of 1 is its limit."), prometheus.CounterValue,
+		func(_ *cluster.Status, m *cluster.Metrics) float64 { return m.ApplyTime.Seconds() },
+	},
+	{
 		description("refused_commands_total", "Commands that timed out under backpressure."), prometheus.CounterValue,
 		func(_ *cluster.Status, m *cluster.Metrics) float64 { return float64(m.Refused) },
 	},
@@ -152,6 +160,8 @@ var (
 		"1 while sends and other requests that grow the state are throttled for this reason.", []string{"reason"}, nil)
 	nearLimitDescription = prometheus.NewDesc("holdfast_near_limit",
 		"1 while this node is near or at a limit that throttles sends.", []string{"limit"}, nil)
+	nearCapacityDescription = prometheus.NewDesc("holdfast_near_capacity",
+		"1 while this stage of the node is nearly saturated: apply, commit or snapshot.", []string{"stage"}, nil)
 	memberUpDescription = prometheus.NewDesc("holdfast_member_up",
 		"1 if the member is reachable from this node, or is this node.", []string{"member"}, nil)
 	memberLagDescription = prometheus.NewDesc("holdfast_member_lag_entries",
@@ -171,6 +181,9 @@ func collectConditions(out chan<- prometheus.Metric, s *cluster.Status) {
 	}
 	for _, limit := range cluster.WarnedLimits() {
 		out <- prometheus.MustNewConstMetric(nearLimitDescription, prometheus.GaugeValue, oneIf(slices.Contains(s.Near, limit)), limit)
+	}
+	for _, stage := range cluster.CapacityStages() {
+		out <- prometheus.MustNewConstMetric(nearCapacityDescription, prometheus.GaugeValue, oneIf(s.NearCapacity[stage] > 0), stage)
 	}
 	for _, m := range s.Members {
 		out <- prometheus.MustNewConstMetric(memberUpDescription, prometheus.GaugeValue, oneIf(m.Up), m.Name)

@@ -37,6 +37,9 @@ type Status struct {
 
 	MemberKeys []MemberKeys `json:"member_keys,omitempty"` // master keys held by this node and by the members that are up
 
+	// NearCapacity maps each nearly saturated stage (apply, commit, snapshot) to a percentage of the last ten minutes.
+	NearCapacity map[string]int `json:"near_capacity,omitempty"`
+
 	// Dropped counts dropped messages and deliveries by loss.Cause. Causes with a zero count are omitted.
 	Dropped map[string]uint64 `json:"dropped,omitempty"`
 
@@ -198,7 +201,8 @@ func newStatus(s cluster.Status) Status {
 			WallOffsetMS: s.Time.WallOffset.Milliseconds(),
 			RatePPM:      s.Time.RatePPM,
 		},
-		Members: each(s.Members, newMember),
+		Members:      each(s.Members, newMember),
+		NearCapacity: s.NearCapacity,
 		Disk: Disk{
 			FreeBytes:    s.Disk.FreeBytes,
 			ReserveBytes: s.Disk.ReserveBytes,

@@ -85,6 +85,7 @@ func (s *Status) Facts() trouble.Node {
 	n := trouble.Node{
 		Name: s.Node, Alone: len(s.Members) == 1, Ready: s.Ready, Reasons: s.Reasons, SendsHeld: s.SendsHeld, DiskFree: s.Disk.FreeBytes, DiskReserve: s.Disk.ReserveBytes,
 		ResourceErrors: s.ResourceErrors, LastUnsentSMS: sqs.Time(s.LastUnsentSMSMS), DamagedFiles: s.Disk.DamagedFiles, Damage: s.Disk.Damage,
+		NearCapacity: s.NearCapacity,
 	}
 	if b := s.Backup; b != nil {
 		waited := s.UptimeMS

@@ -67,6 +67,14 @@ groups:
           summary: "{{ $labels.instance }} is running out of {{ $labels.limit }}"
           runbook: docs/metrics.md#holdfastnearlimit
 
+      - alert: HoldfastNearCapacity
+        expr: max by (job, stage) (holdfast_near_capacity) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} is near its throughput limit in the stage {{ $labels.stage }}"
+          runbook: docs/metrics.md#holdfastnearcapacity
+
       - alert: HoldfastCertificateExpires
         expr: holdfast_certificate_not_after_seconds - time() < 14 * 86400
         for: 5m

@@ -88,6 +88,18 @@ tests:
       - {expr: *fired, eval_time: 4m}
       - {expr: *fired, eval_time: 5m, exp_samples: [{labels: '{alertname="HoldfastNearLimit",severity="warning"}', value: 1}]}
 
+  - name: HoldfastNearCapacity
+    interval: 1m
+    input_series:
+      - *up
+      - *ready
+      - {series: 'holdfast_near_capacity{job="holdfast",instance="n1",stage="apply"}', values: 1+0x20}
+      - {series: 'holdfast_near_capacity{job="holdfast",instance="n2",stage="apply"}', values: 1+0x20}
+      - {series: 'holdfast_near_capacity{job="holdfast",instance="n1",stage="commit"}', values: 0+0x20}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 4m}
+      - {expr: *fired, eval_time: 5m, exp_samples: [{labels: '{alertname="HoldfastNearCapacity",severity="warning"}', value: 1}]}
+
   - name: HoldfastCertificateExpires
     interval: 1m
     input_series:

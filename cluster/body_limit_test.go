@@ -1,0 +1,63 @@
+package cluster
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestBodyLimits(t *testing.T) {
+	for _, test := range []struct {
+		name            string
+		memory          int64
+		up              []pong
+		sends, accepted int64
+	}{
+		{"tiny", 64 << 20, nil, 192 << 20, 24 << 20},
+		{"small", 512 << 20, nil, 192 << 20, 144 << 20},
+		{"medium", 4 << 30, []pong{{Memory: 64 << 30}}, 1 << 30, 768 << 20},
+		{"large", 64 << 30, nil, 2 << 30, 1536 << 20},
+		{"member of an older release", 64 << 30, []pong{{Memory: 64 << 30}, {}}, 192 << 20, 144 << 20},
+	} {
+		sends := bodyLimit(test.memory, test.up)
+		if accepted := acceptedBodyLimit(test.memory, sends); sends != test.sends || accepted != test.accepted {
+			t.Errorf("%s: got limits %d and %d, want %d and %d", test.name, sends, accepted, test.sends, test.accepted)
+		}
+	}
+}
+
+// setUnsaved makes the node's backpressure see the given bytes of unsaved bodies.
+func setUnsaved(n *Node, bytes int64) {
+	a := n.group.admission
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.pending = func() int64 { return bytes }
+}
+
+func TestMemberWithTheLeastMemoryLimitsUnsavedBodies(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startNodes(t, 3)
+		leader, small := c.list[c.awaitLeader()], c.follower()
+		expect := func(unsaved int64, sendsWait, acceptedWaits bool) {
+			t.Helper()
+			setUnsaved(leader, unsaved)
+			time.Sleep(2 * upFor)
+			sends, accepted := slices.Contains(leader.Status().Held, HeldForBodies), leader.group.admission.holdsAccepted()
+			if sends != sendsWait || accepted != acceptedWaits {
+				t.Errorf("at %d bytes: sends wait %t, accepted work waits %t; want %t, %t", unsaved, sends, accepted, sendsWait, acceptedWaits)
+			}
+		}
+		c.stop(small)
+		expect(1<<30, false, false)
+
+		c.configs[small].Memory = 4 << 30
+		c.start(small)
+		c.awaitReady()
+		expect(1<<30-1, false, true)
+		expect(1<<30, true, true)
+
+		c.stop(small)
+		expect(1<<30, false, false)
+	})
+}
