@@ -36,6 +36,10 @@ bench-alarms: build
 bench-schedules: build
 	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -timeout 0 -run '^$$' -bench ScheduleCost -benchtime 1x $(ARGS)
 
+## bench-regions: compare two regions behind HAProxy with one, on simulated machines (needs writable cgroups)
+bench-regions: build
+	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen/manual -run '^$$' -bench Regions -benchtime 1x
+
 ## bench-backlog: send BACKLOG messages (default 10 million), restart, and receive them
 BACKLOG ?= 10000000
 bench-backlog: build
@@ -46,4 +50,4 @@ SCALE ?= all
 bench-scale: build
 	bin/holdfast bench --scale '$(SCALE)' --duration 10s --json bench-scale.json $(ARGS)
 
-.PHONY: bench bench-bars bench-peers bench-cluster bench-mapping bench-alarms bench-schedules bench-backlog bench-scale
+.PHONY: bench bench-bars bench-peers bench-cluster bench-mapping bench-alarms bench-schedules bench-regions bench-backlog bench-scale

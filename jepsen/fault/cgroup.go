@@ -24,10 +24,16 @@ type cgroupSetting struct{ file, on, off string }
 
 var (
 	// Starved limits the processes to 5% of one CPU.
-	Starved = Restraint{"cpu", cgroupSetting{"cpu.cfs_quota_us", "5000", "-1"}, cgroupSetting{"cpu.max", "5000", "max"}}
+	Starved = CPUQuota(5)
 	// Frozen suspends the processes without a signal. They may be unable to exit until Cgroup.Close.
 	Frozen = Restraint{"freezer", cgroupSetting{"freezer.state", "FROZEN", "THAWED"}, cgroupSetting{"cgroup.freeze", "1", "0"}}
 )
+
+// CPUQuota limits the processes to a percentage of one CPU.
+func CPUQuota(percent int) Restraint {
+	quota := strconv.Itoa(percent * 1000) // microseconds of the kernel's default period of 100 ms
+	return Restraint{"cpu", cgroupSetting{"cpu.cfs_quota_us", quota, "-1"}, cgroupSetting{"cpu.max", quota, "max"}}
+}
 
 // Cgroup is a control group nested in this process's own cgroup, so that the parent's limits still apply.
 type Cgroup struct {
@@ -81,7 +87,12 @@ func (g *Cgroup) Add(n *Node) error {
 	if !n.Running() {
 		return fmt.Errorf("move node to cgroup: %w", os.ErrProcessDone)
 	}
-	return writeControl(g.dir, "cgroup.procs", strconv.Itoa(n.PID()))
+	return g.AddProcess(n.PID())
+}
+
+// AddProcess moves a process into the group.
+func (g *Cgroup) AddProcess(pid int) error {
+	return writeControl(g.dir, "cgroup.procs", strconv.Itoa(pid))
 }
 
 // Close lifts the restriction, moves the processes to the parent cgroup and removes the group.

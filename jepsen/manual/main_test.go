@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 }
 
 // broker returns the path of the broker under test.
-func broker(t *testing.T) string {
+func broker(t testing.TB) string {
 	t.Helper()
 	binary, err := build()
 	testenv.Must(t, err)
