@@ -34,6 +34,8 @@ type gauges struct {
 	majority func(own diskState, isShort func(diskState) bool) bool
 	// room returns the reading.room that a majority of the voters have, given this node's.
 	room func(own int64) int64
+	// up returns the latest ping responses of the other members that are up.
+	up func() []pong
 	// scarce is called after each sample with whether this node's disk is below its reserve.
 	scarce func(low bool)
 	// limitMerges is called after each sample of the disk with the bytes that a snapshot may copy between segments.
@@ -129,8 +131,11 @@ func diskFloor(reserve int64) int64 { return reserve - min(reserve/2, maxAccepte
 // new work, so that one large fan-out cannot block all sends.
 func (g *gauges) shortage(r reading) shortage {
 	own := diskState{r.lowDisk, r.free, g.reserve}
-	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, acceptedPending: max(bodiesForSnapshot(g.memory)/2*3, snapshotScarceBytes)}
-	s.room, s.unsaved = g.room(r.room), r.unsaved
+	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, room: g.room(r.room), unsaved: r.unsaved, bodyLimit: minPendingBodies}
+	if s.room >= 0 { // the reserve is not meant for a larger snapshot
+		s.bodyLimit = bodyLimit(g.memory, g.up())
+	}
+	s.acceptedPending = acceptedBodyLimit(g.memory, s.bodyLimit)
 	share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
 	switch {
 	case g.majority(own, diskState.isExhausted), r.fullHeap && int64(g.machine.Usage()[usage.Messages].Memory) >= share:

@@ -49,6 +49,7 @@ type Node struct {
 	clock         *clock.Clock
 	gauges        *gauges
 	snapshotter   *snapshotter
+	capacity      capacity
 	fsyncs        *histogram
 	workers       []worker.Worker
 	tasks         worker.Tasks

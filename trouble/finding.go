@@ -83,6 +83,7 @@ const (
 	memberBehind
 	standbyLagging
 	diskLow
+	nearCapacity
 	signingLoad
 	certificateExpiring
 	memberNotEncrypted
@@ -154,6 +155,7 @@ var kinds = [...]rule{
 	memberBehind:           {"member-behind", Warning},
 	standbyLagging:         {"standby-lagging", Warning},
 	diskLow:                {"disk-low", Warning},
+	nearCapacity:           {"near-capacity", Warning},
 	signingLoad:            {"signing-load", Warning},
 	certificateExpiring:    {"certificate-expiring", Warning},
 	memberNotEncrypted:     {"member-not-encrypted", Warning},
