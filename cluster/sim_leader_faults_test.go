@@ -88,14 +88,24 @@ func injectKill(_ context.Context, r *rand.Rand, m *simMember) {
 	m.w.locked(func() { m.stop(simOutage(r), false) })
 }
 
-// injectStaleLeader keeps a leader from learning that it was deposed: the leader is in a minority, and Raft's main
-// goroutine, which would step down, is stuck in a write. Clients read from that minority while the next leader
-// acknowledges writes.
+// injectStaleLeader keeps a leader from learning that it was deposed: the leader is in a minority, with any standbys,
+// and Raft's main goroutine, which would step down, is stuck in a write. Clients read from that minority while the next
+// leader acknowledges writes.
 func injectStaleLeader(ctx context.Context, r *rand.Rand, m *simMember) {
 	w, probes := m.w, m.w.clients.probes
 	simAwait(ctx, 3*time.Second, func() bool { return w.leader() != nil })
 	leader := w.leader()
-	others := slices.DeleteFunc(w.running(), func(p *simProcess) bool { return p == leader })
+	var others, standbys []*simProcess
+	running := slices.DeleteFunc(w.running(), func(p *simProcess) bool { return p == leader })
+	w.locked(func() {
+		for _, p := range running {
+			if p.standby {
+				standbys = append(standbys, p)
+			} else {
+				others = append(others, p)
+			}
+		}
+	})
 	if leader == nil || len(others) < 2 {
 		return
 	}
@@ -109,7 +119,7 @@ func injectStaleLeader(ctx context.Context, r *rand.Rand, m *simMember) {
 	}
 
 	r.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
-	minority, majority := append([]*simProcess{leader}, others[:len(others)/2-1]...), others[len(others)/2-1:]
+	minority, majority := slices.Concat([]*simProcess{leader}, standbys, others[:len(others)/2-1]), others[len(others)/2-1:]
 	var pairs [][2]*simMember
 	for _, a := range minority {
 		for _, b := range majority {

@@ -121,7 +121,13 @@ func (m *simMember) commit() error {
 // recordDigest records the digest of the node's state for checkDigests, and returns the state's log index.
 func (p *simProcess) recordDigest() uint64 {
 	d, r := p.node.FullDigest(), p.w.raft
-	p.w.locked(func() { r.digests[d.Index] = append(r.digests[d.Index], simDigest{p.name, d.Sum}) })
+	p.w.locked(func() {
+		// checkDigests does not return to an entry that it has passed, so the members are also compared with each other.
+		if earlier := r.digests[d.Index]; len(earlier) > 0 && earlier[0].sum != d.Sum {
+			r.failf("the states of %s and %s differ at entry %d", earlier[0].member, p.name, d.Index)
+		}
+		r.digests[d.Index] = append(r.digests[d.Index], simDigest{p.name, d.Sum})
+	})
 	return d.Index
 }
 

@@ -27,6 +27,8 @@ type simLink struct {
 	cuts  int           // number of active cuts; data is held back while it is nonzero
 	delay time.Duration // maximum delay added to each write
 	loss  float64       // probability that a write breaks its connection
+
+	distance time.Duration // constant delay of a link between the sites
 }
 
 func newSimNetwork(w *simWorld) *simNetwork {
@@ -37,6 +39,9 @@ func (n *simNetwork) link(from, to *simMember) *simLink {
 	key := lanLink{from.name, to.name}
 	if n.links[key] == nil {
 		n.links[key] = &simLink{}
+		if from.distant != to.distant {
+			n.links[key].distance = n.w.plan.distance
+		}
 	}
 	return n.links[key]
 }
@@ -184,7 +189,7 @@ func (c *simConn) send(b []byte) error {
 	if isRaftHello(c.hello) {
 		w.net.raftBytes += int64(len(b))
 	}
-	c.peer.deliver(between(w.dice, w.plan.latency/4, w.plan.latency+c.out.delay), b)
+	c.peer.deliver(c.out.distance+between(w.dice, w.plan.latency/4, w.plan.latency+c.out.delay), b)
 	return nil
 }
 

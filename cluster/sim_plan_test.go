@@ -29,6 +29,9 @@ type simPlan struct {
 	latency         time.Duration
 	syncLatency     time.Duration
 
+	standbys int           // number of standbys that the operator maintains at a second site
+	distance time.Duration // latency added in each direction between the sites
+
 	faults   []simFault         // enabled faults, each repeated according to its weight
 	gap      time.Duration      // the mean time between faults that no event triggers
 	triggers map[string]float64 // for each event, the probability that it triggers faults
@@ -41,7 +44,8 @@ var simEvents = []string{
 	"term raised by 1", "term raised by more than 1", "vote", "leader elected", "log truncated", "snapshot installed", "configuration created",
 }
 
-func newSimPlan(r *rand.Rand) simPlan {
+func newSimPlan(seed uint64) simPlan {
+	r := simRandom(seed, "plan")
 	plan := simPlan{
 		size:            oneOf(r, 3, 3, 3, 5),
 		version:         oneOf[uint32](r, membersVersion, servicesVersion-1, raftfsm.StateVersion-1, raftfsm.StateVersion, raftfsm.StateVersion),
@@ -65,6 +69,7 @@ func newSimPlan(r *rand.Rand) simPlan {
 		plan.faults = append(plan.faults, slices.Repeat([]simFault{f}, oneOf(r, 0, 2, 4))...)
 	}
 	plan.requestTimeout = oneOf(r, 500*time.Millisecond, time.Second, 3*time.Second, 10*time.Second) // a short timeout can expire during an election
+	plan.addStandbys(simRandom(seed, "standbys"))
 	return plan
 }
 
@@ -79,8 +84,12 @@ func (p simPlan) String() string {
 			when += fmt.Sprintf(", after %.0f%% of %q", 100*probability, event)
 		}
 	}
-	return fmt.Sprintf("%d nodes, state version %d, snapshots every %d entries, %d retained, request timeout %v, latency %v, sync %v, rare path pauses %v\nfaults: %s\nwhen: %s",
-		p.size, p.version, p.snapshotEntries, p.retainedEntries, p.requestTimeout, p.latency, p.syncLatency, p.rarePathPauses, strings.Join(faults, ", "), when)
+	nodes := fmt.Sprint(p.size, " nodes")
+	if p.standbys > 0 {
+		nodes += fmt.Sprintf(" and %d standbys at a distance of %v", p.standbys, p.distance)
+	}
+	return fmt.Sprintf("%s, state version %d, snapshots every %d entries, %d retained, request timeout %v, latency %v, sync %v, rare path pauses %v\nfaults: %s\nwhen: %s",
+		nodes, p.version, p.snapshotEntries, p.retainedEntries, p.requestTimeout, p.latency, p.syncLatency, p.rarePathPauses, strings.Join(faults, ", "), when)
 }
 
 // simDelay returns a random duration on one of four time scales: a network message, the election timeout, an election,

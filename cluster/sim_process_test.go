@@ -21,6 +21,9 @@ type simMember struct {
 	peers []peer.Target // the member's --cluster list
 	skew  atomic.Int64  // offset of the member's wall clock, in nanoseconds
 
+	distant bool // the host is at the second site
+	standby bool // the operator added the member as a standby, and has not asked for its promotion
+
 	lowDisk atomic.Int32 // number of active faults that keep free disk space below the reserve
 
 	disk      *simDisk
@@ -58,7 +61,7 @@ func (w *simWorld) bootstrap() {
 		peers = append(peers, simTarget(fmt.Sprint("n", i+1)))
 	}
 	for _, target := range peers {
-		w.addMember(target.Name, peers)
+		w.addMember(&simMember{name: target.Name, peers: peers})
 	}
 	w.await("the bootstrap", simLivenessLimit, func() error {
 		list := w.running()
@@ -75,10 +78,10 @@ func (w *simWorld) bootstrap() {
 func simTarget(name string) peer.Target { return peer.Target{Name: name, Address: name + ":1"} }
 
 // addMember adds a simulated host with an empty disk, and starts its supervisor.
-func (w *simWorld) addMember(name string, peers []peer.Target) *simMember {
-	m := &simMember{w: w, name: name, peers: peers}
+func (w *simWorld) addMember(m *simMember) *simMember {
+	m.w = w
 	w.locked(func() {
-		m.disk = w.raft.newDisk(name)
+		m.disk = w.raft.newDisk(m.name)
 		w.members = append(w.members, m)
 	})
 	go m.supervise()

@@ -124,6 +124,9 @@ func (r *simRaft) checkTerm(p *simProcess, term uint64) {
 }
 
 func (r *simRaft) checkVote(p *simProcess, vote simVote) {
+	if p.standby {
+		r.failf("standby-election: %s votes for %s in term %d", p.name, vote.candidate, vote.term)
+	}
 	if r.votes[vote.term] == nil {
 		r.votes[vote.term] = map[raft.ServerID]string{}
 	}
@@ -171,6 +174,7 @@ func (r *simRaft) create(p *simProcess, stored *raft.Log, previous *simEntry) *s
 	if e.Type == raft.LogConfiguration {
 		e.config, e.servers = e, raft.DecodeConfiguration(e.Data)
 		r.configs = append(r.configs, e)
+		r.checkPromotions(p, e)
 		r.w.event(p, "configuration created", "at entry %d with the voters %v", e.Index, e.voters())
 	}
 	return e
@@ -242,6 +246,7 @@ func (r *simRaft) checkSnapshot(p *simProcess, meta raft.SnapshotMeta, data []by
 func (r *simRaft) observe() {
 	for _, m := range r.w.members {
 		if p := m.process; p != nil {
+			r.checkFollows(p)
 			if mark := p.stores.Committed.Mark(); mark.Index > 0 {
 				e := r.commit(p, simPosition{mark.Index, mark.Start.Term})
 				if !r.holds(m.disk, e) {

@@ -33,6 +33,8 @@ var (
 	simFor    = flag.Duration("sim.for", 0, "start no seed after this real time, and stop at the first failure")
 	simTraces = flag.String("sim.traces", "../bin/sim", "the directory for the traces of failed seeds")
 	simDebug  = flag.Bool("sim.debug", false, "include debug logs in traces")
+
+	simStandbys = flag.Bool("sim.standbys", false, "skip the seeds that have no standbys, without counting them")
 )
 
 const (
@@ -78,8 +80,11 @@ func TestSimulation(t *testing.T) {
 			}
 		})
 	}
-	for i := 0; i < count && ctx.Err() == nil && (*simFor == 0 || time.Since(summary.began) < *simFor && !t.Failed()); i++ {
-		seeds <- *simFirst + uint64(i)
+	for seed := *simFirst; count > 0 && ctx.Err() == nil && (*simFor == 0 || time.Since(summary.began) < *simFor && !t.Failed()); seed++ {
+		if !*simStandbys || newSimPlan(seed).standbys > 0 {
+			seeds <- seed
+			count--
+		}
 	}
 	close(seeds)
 	workers.Wait()

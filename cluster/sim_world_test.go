@@ -38,7 +38,7 @@ type simWorld struct {
 func newSimWorld(t *testing.T, seed uint64) *simWorld {
 	w := &simWorld{t: t, seed: seed, began: time.Now(), stats: newSimStats(), visits: map[simCallStack]int{}}
 	w.dice = w.random("world")
-	w.plan = newSimPlan(w.random("plan"))
+	w.plan = newSimPlan(seed)
 	w.net = newSimNetwork(w)
 	w.raft = newSimRaft(w)
 	w.clients = newSimClients(w)
@@ -55,6 +55,7 @@ func (w *simWorld) run() {
 	clients, stopClients := context.WithCancel(w.t.Context())
 	defer stopClients()
 	checkClients := w.clients.start(clients)
+	w.startStandbys()
 	for round := 0; w.now() < simDuration; round++ {
 		r := w.random(fmt.Sprint("round ", round))
 		w.injectFaults(r)
@@ -64,6 +65,7 @@ func (w *simWorld) run() {
 	w.checkAllConverge()
 	checkClients()
 	w.checkAllConverge()
+	w.checkStandbys()
 	w.checkReplay()
 }
 
@@ -71,10 +73,12 @@ func (w *simWorld) run() {
 func (w *simWorld) now() time.Duration { return time.Since(w.began) }
 
 // random returns a generator that depends only on the seed and name. It is not safe for concurrent use.
-func (w *simWorld) random(name string) *rand.Rand {
+func (w *simWorld) random(name string) *rand.Rand { return simRandom(w.seed, name) }
+
+func simRandom(seed uint64, name string) *rand.Rand {
 	h := fnv.New64a()
 	h.Write([]byte(name))
-	return rand.New(rand.NewPCG(w.seed, h.Sum64()))
+	return rand.New(rand.NewPCG(seed, h.Sum64()))
 }
 
 // locked calls f with mu held.
