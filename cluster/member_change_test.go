@@ -332,7 +332,7 @@ func TestChangesThatAreRefused(t *testing.T) {
 		up, down := c.others(leader)
 		stranger := c.newcomer()
 		c.expectRefusal(up, MoveMember, stranger, RefusedUnknown, "n1, n2, n3")
-		c.expectRefusal(up, "promote", stranger, RefusedInvalid, "promote")
+		c.expectRefusal(up, "demote", stranger, RefusedInvalid, "demote")
 		for address, reason := range map[string]MemberRefusal{
 			"n1:1": RefusedConflict, "n4": RefusedInvalid, ":1": RefusedInvalid, "0.0.0.0:1": RefusedInvalid, "a b:1": RefusedInvalid,
 		} {
