@@ -236,8 +236,8 @@ func (r reconfiguration) remove(ctx context.Context, s seat) (MemberProgress, er
 // version, and thus its own replacement, forever. One other member may be down too and return with an older release,
 // which is safe because majorities of lists that differ by one member overlap.
 func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
-	rest := r.roster.without(s.Name)
-	if len(rest.voters()) == 0 {
+	rest := r.roster.without(s.Name).voters()
+	if len(rest) == 0 {
 		return refuseChange(RefusedQuorum, "%s is the only voter: add another member first", s.Name)
 	}
 	enough := func(down roster) bool { return rest.isMajority(func(name string) bool { return !down.votes(name) }) }
@@ -247,7 +247,7 @@ func (r reconfiguration) mayRemove(ctx context.Context, s seat) error {
 		return err
 	case !enough(down):
 		return refuseChange(RefusedQuorum, "the quorum would be lost: without %s the voters are %s, and a majority of them is not ready; first restart or remove %s",
-			s.Name, rest.voters(), down.voters())
+			s.Name, rest, down)
 	case s.id == r.group.id || r.members.isUp(s.Name) || len(down) > 1:
 		return r.requireVersion(ctx)
 	}

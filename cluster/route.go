@@ -69,13 +69,16 @@ func (m *members) isDeaf(name string) bool {
 
 // led returns the ping response that names the leader of the newest term, not older than term, ignoring members that
 // are down or that name this node. It prefers the leader's own response. That response stays fresh for longer than an
-// election takes, so requests are relayed only if a link is cut.
+// election takes, so requests are relayed only if a link is cut. Next it prefers a voter, because a standby may be far
+// away.
 func (m *members) led(term uint64) (newest pong, ok bool) {
+	seats := m.roster()
 	for _, p := range m.up() {
 		if p.Leader == "" || p.Leader == m.self.Name || p.Term < term {
 			continue
 		}
-		if !ok || p.Term > newest.Term || p.Term == newest.Term && p.Leads {
+		isNearer := !newest.Leads && !seats.votes(newest.Name) && seats.votes(p.Name)
+		if !ok || p.Term > newest.Term || p.Term == newest.Term && (p.Leads || isNearer) {
 			newest, ok = p, true
 		}
 	}

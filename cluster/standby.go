@@ -29,9 +29,10 @@ func (n *Node) checkStandbyVersion(c MemberChange) error {
 }
 
 // listStandby commits whether a name belongs to a standby. The name must be listed before its node is added, and until
-// that is removed, or else the leader would promote the node in between.
+// that is removed, or else the leader would promote the node in between. A name that is listed already is
+// committed again, because an earlier step that timed out may have left its removal in the log.
 func (r reconfiguration) listStandby(ctx context.Context, name string, listed bool) error {
-	if r.machine.Settings().Standbys.Has(name) == listed {
+	if !listed && !r.machine.Settings().Standbys.Has(name) {
 		return nil
 	}
 	outcome, err := r.group.proposeOnce(ctx, standby.Change{Name: name, Listed: listed}, raftfsm.Origin{}, r.group.timeout)
