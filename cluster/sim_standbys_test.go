@@ -25,6 +25,8 @@ func (p *simPlan) addStandbys(r *rand.Rand) {
 	}
 	p.standbys = oneOf(r, 1, 2, 2)
 	p.distance = oneOf(r, 10*time.Millisecond, 40*time.Millisecond, 90*time.Millisecond)
+	// The simulated log keeps nothing for a member that receives a snapshot, so a distant one would need one after another.
+	p.retainedEntries = max(p.retainedEntries, 3*int(p.distance.Milliseconds()))
 	weight := 1 + len(p.faults)/12
 	for _, f := range []simFault{{"site cut", injectSiteCut}, {"site cut with a voter", injectSiteCutWithVoter}, {"standby change", injectStandbyChange}} {
 		p.faults = append(p.faults, slices.Repeat([]simFault{f}, weight*oneOf(r, 1, 2))...)
