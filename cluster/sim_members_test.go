@@ -149,7 +149,8 @@ func (w *simWorld) completeChange(r *rand.Rand, action MemberAction, m *simMembe
 		}) {
 			continue
 		}
-		if err == nil && progress.Stage == StageDone {
+		// A removed standby cannot tell whether the leader has also taken its name off the list.
+		if err == nil && progress.Stage == StageDone && (action != RemoveMember || !m.standby || p.simMember != m) {
 			break
 		}
 		if *simDebug {

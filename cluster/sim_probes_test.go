@@ -319,7 +319,7 @@ func (s *simProbes) useNode(n *Node, relayed bool) error {
 		}
 	}
 	// The first poll is ahead in the long-poll queue, but its client disconnects before the message arrives.
-	const step = 150 * time.Millisecond
+	step := 150*time.Millisecond + 2*s.w.plan.distance
 	abandoned, send := simPoll(queue, time.Minute), c.sendTo(queue, c.random.IntN(2) == 0)
 	abandoned.Alive = simAliveFor(step)
 	var others sync.WaitGroup
@@ -330,13 +330,15 @@ func (s *simProbes) useNode(n *Node, relayed bool) error {
 		time.Sleep(step)
 		newClient().do(send)
 	})
-	const wait = time.Second
+	wait := time.Second + 8*s.w.plan.distance
+	poll := simPoll(queue, wait)
+	poll.Command.VisibilityTimeout = 2 * wait
 	for _, want := range []struct {
 		messages int
 		within   time.Duration
 	}{{1, wait - step}, {0, 2*wait - step}} {
 		began := time.Now()
-		d, ok := s.receive(c, simPoll(queue, wait))
+		d, ok := s.receive(c, poll)
 		if took := time.Since(began); !ok || len(d.Messages) != want.messages || took > want.within {
 			return fmt.Errorf("a long poll at %s took %v for %d messages, want %+v; success: %t", n.config.NodeName, took, len(d.Messages), want, ok)
 		}

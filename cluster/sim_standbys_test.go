@@ -27,6 +27,7 @@ func (p *simPlan) addStandbys(r *rand.Rand) {
 	p.distance = oneOf(r, 10*time.Millisecond, 40*time.Millisecond, 90*time.Millisecond)
 	// The simulated log keeps nothing for a member that receives a snapshot, so a distant one would need one after another.
 	p.retainedEntries = max(p.retainedEntries, 3*int(p.distance.Milliseconds()))
+	p.requestTimeout = max(p.requestTimeout, 12*p.distance) // after a promotion, a relayed request can take three round trips
 	weight := 1 + len(p.faults)/12
 	for _, f := range []simFault{{"site cut", injectSiteCut}, {"site cut with a voter", injectSiteCutWithVoter}, {"standby change", injectStandbyChange}} {
 		p.faults = append(p.faults, slices.Repeat([]simFault{f}, weight*oneOf(r, 1, 2))...)
