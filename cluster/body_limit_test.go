@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -29,6 +30,8 @@ func TestBodyLimits(t *testing.T) {
 
 // setUnsaved makes the node's backpressure see the given bytes of unsaved bodies.
 func setUnsaved(n *Node, bytes int64) {
+	n.gauges.looking.Lock()
+	defer n.gauges.looking.Unlock()
 	a := n.group.admission
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -59,5 +62,28 @@ func TestMemberWithTheLeastMemoryLimitsUnsavedBodies(t *testing.T) {
 
 		c.stop(small)
 		expect(1<<30, false, false)
+	})
+}
+
+func TestUnsavedBodiesExceedTheLowerBoundOnlyIfTheirSnapshotFits(t *testing.T) {
+	const unsaved = 1 << 30
+	synctest.Test(t, func(t *testing.T) {
+		var free atomic.Int64
+		free.Store(2 * unsaved)
+		config := bubbleConfig()
+		config.Memory, config.DiskReserve = 64<<30, testReserve
+		config.FreeDisk = func() (int64, error) { return free.Load(), nil }
+		n := start(t, config)
+		setUnsaved(n, unsaved)
+		for _, step := range []struct {
+			free      int64
+			sendsWait bool
+		}{{2 * unsaved, false}, {unsaved, true}} {
+			free.Store(step.free)
+			n.gauges.look()
+			if got := slices.Contains(n.Status().Held, HeldForBodies); got != step.sendsWait {
+				t.Errorf("with %d bytes free: sends wait %t, want %t", step.free, got, step.sendsWait)
+			}
+		}
 	})
 }

@@ -115,7 +115,7 @@ func standbyLags(t testing.TB, leader *fault.Node, d time.Duration) (lags []time
 // timeFailover recovers a stopped standby and starts it, and returns how long it took until a send was acknowledged.
 func timeFailover(t testing.TB, standby *fault.Node, message *sqs.SendMessageInput) time.Duration {
 	began := time.Now()
-	if code, output := execute(t, binary, "recover", standby.DataDir()); code != 0 {
+	if code, output := execute(t, binary, "recover", "--supersede", standby.DataDir()); code != 0 {
 		t.Fatalf("recover: exit code %d:\n%s", code, output)
 	}
 	restart(t, standby)
