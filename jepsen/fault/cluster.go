@@ -99,7 +99,7 @@ func (c *Cluster) addNode(ctx context.Context, address string) error {
 		n.DataDir = o.Data[i]
 	}
 	if o.Network != nil {
-		n.Host, n.Client = o.Network.Host(i), o.Network.Host(clusterSize)
+		n.Host, n.Client = o.Network.Host(min(i, clusterSize)), o.Network.Host(clusterSize)
 	}
 	if o.Adjust != nil {
 		o.Adjust(i, &n)

@@ -33,6 +33,20 @@ func (c *Cluster) Add(ctx context.Context, n, via *Node) error {
 	return c.enter(ctx, "add", n, via)
 }
 
+// AddStandby is like Add, but n does not become a voter.
+func (c *Cluster) AddStandby(ctx context.Context, n, via *Node) error {
+	if err := n.Wipe(); err != nil {
+		return err
+	}
+	return c.enter(ctx, "add", n, via, "--standby")
+}
+
+// Promote makes the standby n a voter.
+func (c *Cluster) Promote(ctx context.Context, n, via *Node) error {
+	_, err := via.Ask(ctx, "member", "promote", c.Name(n))
+	return err
+}
+
 // Replace kills the member n, deletes its data and has it rejoin as an empty node.
 func (c *Cluster) Replace(ctx context.Context, n, via *Node) error {
 	if err := n.Wipe(); err != nil {
@@ -56,12 +70,12 @@ func (c *Cluster) Move(ctx context.Context, n, via *Node) error {
 }
 
 // enter starts n, runs the `holdfast member` subcommand named by action for it, and waits until n is ready.
-func (c *Cluster) enter(ctx context.Context, action string, n, via *Node) error {
+func (c *Cluster) enter(ctx context.Context, action string, n, via *Node, flags ...string) error {
 	c.SetMember(n)
 	if err := n.Launch(ctx); err != nil {
 		return err
 	}
-	arguments := []string{"member", action, c.target(slices.Index(c.nodes, n))}
+	arguments := append([]string{"member", action, c.target(slices.Index(c.nodes, n))}, flags...)
 	if action != "move" && !n.encrypt && slices.ContainsFunc(c.nodes, func(other *Node) bool { return other.encrypt }) {
 		arguments = append(arguments, "--allow-plain")
 	}

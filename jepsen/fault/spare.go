@@ -10,10 +10,7 @@ import (
 // has yet to be started. Unlike Spare, it leaves c unchanged, so other goroutines may keep using c.
 // On a Network, the node shares the clients' host. adjust replaces ClusterOptions.Adjust.
 func (c *Cluster) WithSpare(ctx context.Context, adjust func(*Options)) (*Cluster, *Node, error) {
-	four := &Cluster{
-		options: c.options, nodes: slices.Clone(c.nodes), peers: slices.Clone(c.peers),
-		listens: slices.Clone(c.listens), identities: slices.Clone(c.identities),
-	}
+	four := c.clone()
 	four.options.Adjust = func(_ int, o *Options) { adjust(o) }
 	addresses, err := peerAddresses(ctx, nil, peerPort)
 	if err != nil {
@@ -28,6 +25,14 @@ func (c *Cluster) WithSpare(ctx context.Context, adjust func(*Options)) (*Cluste
 	spare := four.nodes[len(c.nodes)]
 	four.SetMember(spare)
 	return four, spare, nil
+}
+
+// clone returns a cluster with the same nodes, to which others can be appended.
+func (c *Cluster) clone() *Cluster {
+	return &Cluster{
+		options: c.options, nodes: slices.Clone(c.nodes), peers: slices.Clone(c.peers),
+		listens: slices.Clone(c.listens), identities: slices.Clone(c.identities),
+	}
 }
 
 // Restore kills a node, replaces its data directory with the contents of a backup, and starts it as

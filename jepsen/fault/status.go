@@ -52,6 +52,7 @@ type Member struct {
 	Name     string
 	ID       string // Raft server ID
 	Suffrage string // voter or nonvoter
+	Standby  bool   // a non-voter that is never promoted
 	Peer     string // address of its peer port
 	Up       bool
 	Reason   string // why the member is not up
