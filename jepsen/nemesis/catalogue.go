@@ -34,11 +34,12 @@ var (
 	follower = []Role{Follower}
 	majority = []Role{Majority}
 	all      = []Role{All}
+	standby  = []Role{Standby}
 )
 
 // Catalogue returns all faults, including those that cannot be injected.
 func Catalogue() []Fault {
-	return slices.Concat(processFaults, memberFaults, networkFaults, clockFaults, diskFaults, loadFaults, quorumFaults, backupFaults)
+	return slices.Concat(processFaults, memberFaults, networkFaults, clockFaults, diskFaults, loadFaults, quorumFaults, backupFaults, siteFaults)
 }
 
 // Select expands a list of fault names, family names and "all" into distinct fault names, in Catalogue order.
@@ -342,5 +343,29 @@ var backupFaults = family("backup", []Fault{
 	{
 		Name: "restore", Summary: "a backup is restored twice to a separate node, while a client keeps its receipt handles",
 		roles: one, inject: (*injection).restore,
+	},
+})
+
+// Each of these faults adds a second site, 80 ms away. Only a move may affect the voters' availability.
+var siteFaults = family("site", []Fault{
+	{
+		Name: "site-cut", Summary: "the link to a standby's site is cut",
+		roles: standby, inject: withStandby((*sites).cutLink), needs: []*need{members},
+	},
+	{
+		Name: "site-slow", Summary: "the link to a standby's site has 100 to 500 ms of latency, and carries 1 Mbit/s",
+		roles: standby, inject: withStandby((*sites).slowLink), needs: []*need{members},
+	},
+	{
+		Name: "standby-pause", Summary: "SIGSTOP of a standby",
+		roles: standby, inject: withStandby((*sites).pause), needs: []*need{members},
+	},
+	{
+		Name: "standby-kill", Summary: "SIGKILL of a standby",
+		roles: standby, inject: withStandby((*sites).kill), needs: []*need{members},
+	},
+	{
+		Name: "site-move", Summary: "three standbys are promoted and the old voters removed; then the cluster moves back",
+		roles: all, inject: (*injection).moveSite, needs: []*need{members}, outage: true,
 	},
 })

@@ -27,6 +27,7 @@ const (
 	size       = 3        // number of nodes; they occupy the first hosts of the network
 	clientHost = size     // host from which clients send requests
 	serverHost = size + 1 // host on which Cluster.Listen listens; its links are never cut
+	siteHost   = size + 2 // host of all nodes of the second site
 	diskSize   = 512 << 20
 
 	// Nodes take frequent snapshots and retain little log, so that a disconnected node soon needs a snapshot.
@@ -186,7 +187,7 @@ func (c *Cluster) makeHosts() (data []string, err error) {
 	default:
 		return nil, fmt.Errorf("unknown mode %q: must be %s or %s", c.options.Mode, Netns, Loopback)
 	}
-	if c.network, err = fault.NewNetwork(serverHost+1, c.options.Seed); err != nil {
+	if c.network, err = fault.NewNetwork(siteHost+1, c.options.Seed); err != nil {
 		return nil, err
 	}
 	c.closers.push(func() error { c.network.Close(); return nil })

@@ -95,6 +95,10 @@ func (in *injection) play(ctx context.Context, f Fault) error {
 
 // aim selects as targets the nodes that currently have the step's role.
 func (in *injection) aim(ctx context.Context) error {
+	if in.step.Role == Standby { // the injector starts it
+		in.event.Nodes = []string{spareName}
+		return nil
+	}
 	leader, err := in.leader(ctx)
 	if err != nil {
 		return err

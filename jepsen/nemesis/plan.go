@@ -18,6 +18,7 @@ const (
 	Follower Role = "follower"
 	Majority Role = "majority" // the leader and a follower
 	All      Role = "all"
+	Standby  Role = "standby" // a node at a second site, which is a member only during the fault
 )
 
 // Plan is the fault schedule of a run. The same options yield the same plan, and a greater Length only appends steps.
