@@ -46,6 +46,8 @@ func TestMemberAndDrainCommands(t *testing.T) {
 		{"member add n4=d:1", `{"node":"n4"}`, "", nil, 1, "is not a member of a cluster"},
 		{"member add n4=d:1 --allow-plain", threeMembers, `POST /members {"name":"n4","peer":"d:1","allow_plain":true}`, []string{done}, 0, "so it is"},
 		{"member add n4", threeMembers, "", nil, 2, "expected NAME=HOST:PORT"},
+		{"member add s1=s:1 --standby", threeMembers, `POST /members {"name":"s1","peer":"s:1","standby":true}`, []string{catching, done}, 0, "so it is"},
+		{"member promote s1", withStandby, "POST /members/s1/promote {}", []string{catching, done}, 0, "behind: entry 1 of 9 so it is"},
 		{"member replace n2=b:1 --json", threeMembers, `POST /members/n2/replace {"name":"n2","peer":"b:1"}`, []string{done}, 0, done[4:]},
 		{"member move n2=b:2", threeMembers, `POST /members/n2/move {"name":"n2","peer":"b:2"}`, []string{done}, 0, "so it is"},
 		{"member remove n1", threeMembers, "DELETE /members/n1 ", []string{refused}, 1, "holdfast: no majority"},

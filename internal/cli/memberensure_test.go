@@ -9,6 +9,9 @@ import (
 	"testing"
 )
 
+// withStandby is threeMembers with a standby that is down.
+var withStandby = strings.TrimSuffix(threeMembers, "]}") + `,{"name":"s1","id":"s1/d","peer":"s:1","suffrage":"nonvoter","standby":true}]}`
+
 func TestMemberEnsure(t *testing.T) {
 	// The fake admin port echoes each change in the detail field. The paths /blank and /unready imitate other nodes.
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -18,7 +21,7 @@ func TestMemberEnsure(t *testing.T) {
 		case "/unready/status":
 			fmt.Fprint(w, `{"node":"n5","reasons":["no leader"],"members":[{"name":"n5"}]}`)
 		case "/status":
-			fmt.Fprint(w, threeMembers)
+			fmt.Fprint(w, withStandby)
 		case "/members/needed":
 			http.Error(w, `{"error":"no majority"}`, http.StatusConflict)
 		default:
@@ -34,6 +37,12 @@ func TestMemberEnsure(t *testing.T) {
 		{"--absent n3,n2,n9", 0, "DELETE /members/n2 DELETE /members/n9 DELETE /members/n3"},
 		{"--absent n9 --present n1=a:1,n2=b:1,n3=c:1", 0, `POST /members{"name":"n3","peer":"c:1"} DELETE /members/n9`},
 		{"--present n2=elsewhere:1", 0, `POST /members{"name":"n2","peer":"elsewhere:1"}`},
+		{"--standby s2=t:1 --present n4=d:1", 0, `POST /members{"name":"n4","peer":"d:1"} POST /members{"name":"s2","peer":"t:1","standby":true}`},
+		{"--standby s1=s:1,n2=b:1 --absent n9", 0, "DELETE /members/n9"},
+		{"--present s1=s:1 --absent n9", 0, "DELETE /members/n9"},
+		{"--standby s2", 2, `holdfast: member ensure: --standby "s2"`},
+		{"--standby s2=t:1 --present s2=t:1", 2, `holdfast: member ensure: "s2" is in both --present and --standby`},
+		{"--standby s2=t:1 --absent s2", 2, `holdfast: member ensure: "s2" is in both --standby and --absent`},
 		{"--absent needed,n3", 1, "holdfast: no majority"},
 		{"--absent n1 --wait 0s", 1, "holdfast: no ready member found"},
 		{"", 2, "holdfast: member ensure: specify nodes"},
