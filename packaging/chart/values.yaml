@@ -1,5 +1,9 @@
 # Number of nodes: 1, 3 or 5. Change it with `helm upgrade`, never with `kubectl scale`.
 replicas: 3
+# `NAME=HOST:PORT` of a member at another site. The pods then wait to be added to its cluster as standbys.
+standbyOf: ""
+# Stop the standby, and run `holdfast recover --supersede` on its volume.
+failover: false
 
 image:
   # The repository to which you pushed the image.

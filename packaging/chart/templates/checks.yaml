@@ -11,6 +11,15 @@
 {{- if and .Values.peerTLS.secretName .Values.peerTLS.certManager }}
 {{- fail "set only one of peerTLS.secretName and peerTLS.certManager" }}
 {{- end }}
+{{- if and .Values.standbyOf .Values.peerTLS.certManager }}
+{{- fail "a standby needs a certificate from the primary site's CA, and peerTLS.certManager creates another CA: set peerTLS.secretName instead" }}
+{{- end }}
+{{- if regexMatch (printf "^%s-[0-9]+=" (include "holdfast.name" .)) (.Values.standbyOf | default "") }}
+{{- fail "the pods of both sites would have the same names: choose another release name for the standby" }}
+{{- end }}
+{{- if and .Values.failover (not (and .Values.standbyOf (eq (int .Values.replicas) 1))) }}
+{{- fail "failover applies only to a release with standbyOf and replicas=1: after a failover, set failover=false (docs/containers.md)" }}
+{{- end }}
 {{- if and .Values.encrypt (not .Values.masterKeySecret) }}
 {{- fail "encrypt needs a master key: set masterKeySecret (docs/containers.md)" }}
 {{- end }}

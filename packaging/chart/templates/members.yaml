@@ -18,11 +18,13 @@ kind: ConfigMap
 metadata:
   {{- include "holdfast.metadata" (list . "-members") | nindent 2 }}
 data:
-  HOLDFAST_CLUSTER: {{ include "holdfast.pods" (list . (until (int (max $replicas 3))) "NAME=HOST:4568") }}
-  {{- if eq $replicas 1 }}
+  HOLDFAST_CLUSTER: {{ include "holdfast.pods" (list . (until (int (max $replicas 3))) "NAME=HOST:4568") }}{{ with .Values.standbyOf }},{{ . }}{{ end }}
+  {{- if .Values.standbyOf }}{{/* With a bootstrap node at the other site, empty pods never start a cluster of their own. */}}
+  HOLDFAST_FOUNDER: {{ splitList "=" .Values.standbyOf | first | quote }}
+  {{- else if eq $replicas 1 }}
   HOLDFAST_FOUNDER: {{ $name }}-0
   {{- end }}
-{{- if gt $replicas 1 }}
+{{- if and (gt $replicas 1) (not .Values.standbyOf) }}
 {{- $pod := include "holdfast.ensure" (list . (print "--present=" (include "holdfast.pods" (list . (until $replicas) "NAME=HOST:4568")))) }}
 ---
 # Not a hook: with --wait, Helm would run that once the new pods are ready, which only members are.

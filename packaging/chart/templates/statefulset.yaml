@@ -15,7 +15,7 @@ metadata:
   annotations:
     holdfast/replicas: {{ quote .Values.replicas }}
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ if .Values.failover }}0{{ else }}{{ .Values.replicas }}{{ end }}
   serviceName: {{ $name }}-peers
   podManagementPolicy: Parallel # a new cluster bootstraps only when all pods run
   minReadySeconds: 10 # only a pause: older controllers ignore it under Parallel

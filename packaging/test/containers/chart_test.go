@@ -19,8 +19,10 @@ const options = "masterKeySecret=master,encrypt=true,apiTLS.secretName=api,admin
 	"extraVolumes[0].name=more,extraVolumes[0].secret.secretName=more,extraVolumeMounts[0].name=more,extraVolumeMounts[0].mountPath=/more," +
 	"declaredResources.queues.orders.VisibilityTimeout=60,config.admin-host={a,b},config.inflight-limit=2000000"
 
+const failingOver = secure + ",masterKeySecret=master,replicas=1,standbyOf=a=a:4568,failover=true"
+
 func TestLint(t *testing.T) {
-	for _, values := range []string{"insecure=true,replicas=1", "insecure=true,adminTLS.secretName=admin", secure, secure + ",replicas=5," + options} {
+	for _, values := range []string{"insecure=true,replicas=1", "insecure=true,adminTLS.secretName=admin", secure, secure + ",replicas=5," + options, failingOver} {
 		if output, err := helm(t, "lint", "--strict", chart, "--set", values); err != nil {
 			t.Errorf("%s: %v\n%s", values, err, output)
 		}
@@ -44,8 +46,15 @@ func TestRefusedValues(t *testing.T) {
 		"rules=rules.yaml":         "--set-file",
 
 		"declaredResources=x,config.resources=y": "only one of declaredResources",
+
+		"standbyOf=a:4568":                 "/standbyOf",
+		"standbyOf=holdfast-0=a:4568":      "same names",
+		"failover=true,replicas=1":         "only to a release with standbyOf",
+		"failover=true,standbyOf=a=a:4568": "only to a release with standbyOf",
+
+		"standbyOf=a=a:4568,peerTLS.secretName=,peerTLS.certManager=true": "primary site's CA",
 	} {
-		if output, err := helm(t, "template", chart, "--set", secure, "--set", values); err == nil || !strings.Contains(output, want) {
+		if output, err := helm(t, "template", "holdfast", chart, "--set", secure, "--set", values); err == nil || !strings.Contains(output, want) {
 			t.Errorf("%s: got %v, want a refusal with %q:\n%s", values, err, want, output)
 		}
 	}

@@ -32,6 +32,7 @@ type host struct {
 	binary    string
 	dir       string
 	addresses map[string]string // IP addresses, keyed by container name
+	domains   map[string]string // the ends of DNS names, keyed by container name
 }
 
 // isolate reruns the test in new mount and network namespaces, and returns a host in that rerun. In the original
@@ -70,7 +71,7 @@ func newHost(t *testing.T) *host {
 	loopback.SetUint16(unix.IFF_UP)
 	testenv.Must(t, unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback))
 
-	h := &host{t: t, binary: os.Getenv("HOLDFAST_BIN"), dir: t.TempDir(), addresses: map[string]string{}}
+	h := &host{t: t, binary: os.Getenv("HOLDFAST_BIN"), dir: t.TempDir(), addresses: map[string]string{}, domains: map[string]string{}}
 	testenv.Must(t, unix.Mount(h.write("hosts", ""), "/etc/hosts", "", unix.MS_BIND, ""))
 	return h
 }
@@ -85,10 +86,12 @@ func (h *host) write(name, text string) string {
 
 // assign gives containers addresses in 127.0.network.0/24, and names that end in domain.
 func (h *host) assign(network int, domain string, names ...string) {
-	lines := []string{"127.0.0.1 localhost\n"}
 	for i, name := range names {
-		h.addresses[name] = fmt.Sprintf("127.0.%d.%d", network, i+2)
-		lines = append(lines, h.addresses[name]+" "+name+domain+"\n")
+		h.addresses[name], h.domains[name] = fmt.Sprintf("127.0.%d.%d", network, i+2), domain
+	}
+	lines := []string{"127.0.0.1 localhost\n"}
+	for name, address := range h.addresses {
+		lines = append(lines, address+" "+name+h.domains[name]+"\n")
 	}
 	h.write("hosts", strings.Join(lines, ""))
 }
@@ -103,6 +106,9 @@ func (h *host) run(name string, args []string, env, mounts map[string]string) *p
 		variables = append(variables, key+"="+strings.Replace(value, "0.0.0.0", h.addresses[name], 1))
 	}
 	for i := range args {
+		if strings.HasPrefix(args[i], "/") {
+			args[i] = h.mounted(args[i], mounts)
+		}
 		args[i] = strings.Replace(args[i], "0.0.0.0", h.addresses[name], 1)
 	}
 	h.write(name+".env", strings.Join(variables, "\n"))

@@ -29,7 +29,7 @@ exec %q --kubeconfig %q --warnings-as-errors "$@"`, h.execScript(), tool.Path(t,
 	p.Replace("CHART", fmt.Sprintf("%q", filepath.Join(tool.Checkout(t), "packaging", "chart")))
 	p.Shell(`helm package CHART; mv holdfast-*.tgz holdfast-chart-0.tgz
 kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restricted`)
-	for _, values := range []string{"insecure=true,replicas=1", secure, secure + ",replicas=5," + options} {
+	for _, values := range []string{"insecure=true,replicas=1", secure, secure + ",replicas=5," + options, failingOver} {
 		p.Shell("helm template CHART --set '" + values + "' | kubectl create --dry-run=server --validate=strict -f -")
 	}
 

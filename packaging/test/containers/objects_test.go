@@ -82,7 +82,12 @@ func helm(t *testing.T, args ...string) (string, error) {
 
 func render(t *testing.T, values string, flags ...string) objects {
 	t.Helper()
-	output, err := helm(t, append([]string{"template", "holdfast", chart, "--set", values}, flags...)...)
+	return renderAs(t, "holdfast", values, flags...)
+}
+
+func renderAs(t *testing.T, release, values string, flags ...string) objects {
+	t.Helper()
+	output, err := helm(t, append([]string{"template", release, chart, "--set", values}, flags...)...)
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", values, err, output)
 	}

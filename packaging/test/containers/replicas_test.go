@@ -90,7 +90,8 @@ var rootKey = sigv4.Credentials{ID: "ROOT", Secret: "the-secret-of-the-test"}
 // release applies the rendered chart as Helm and the Kubernetes controllers would.
 type release struct {
 	*host
-	values           string
+	name, values     string
+	page             *manual.Page // its directory holds the CA
 	secrets, objects objects
 	pods             map[string]*process
 }
@@ -101,7 +102,7 @@ func install(h *host, replicas int, values string) *release {
 	p.Shell("holdfast cert ca; holdfast cert node holdfast-0 --host " + strings.Join(podNames[1:], ","))
 	p.Shell("holdfast cert ca --dir tls; holdfast cert node admin --dir tls --host '*" + domain + "'")
 	secret := func(data map[string]any) object { return object{map[string]any{"stringData": data}} }
-	r := &release{host: h, values: values, pods: map[string]*process{}, secrets: objects{
+	r := &release{host: h, name: "holdfast", page: p, values: values, pods: map[string]*process{}, secrets: objects{
 		"Secret/holdfast-root": secret(map[string]any{"id": rootKey.ID, "secret": rootKey.Secret}),
 		"Secret/master":        secret(map[string]any{"keys": p.Shell("head -c 32 /dev/urandom | base64")}),
 		"Secret/holdfast-peer": secret(map[string]any{
@@ -126,11 +127,19 @@ func install(h *host, replicas int, values string) *release {
 }
 
 func (r *release) render(replicas int, flags ...string) {
-	r.objects = render(r.t, fmt.Sprint(r.values, ",masterKeySecret=master,replicas=", replicas), flags...)
+	r.objects = renderAs(r.t, r.name, fmt.Sprint(r.values, ",masterKeySecret=master,replicas=", replicas), flags...)
 	maps.Copy(r.objects, r.secrets)
 }
 
-func (r *release) template() object { return r.objects["StatefulSet/holdfast"].at("spec template") }
+func (r *release) template() object { return r.objects["StatefulSet/"+r.name].at("spec template") }
+
+// podNames returns the names of all pods that the release may have.
+func (r *release) podNames() (names []string) {
+	for i := range podNames {
+		names = append(names, fmt.Sprint(r.name, "-", i))
+	}
+	return names
+}
 
 func (r *release) upgrade(replicas int) {
 	before := r.template().text("")
@@ -148,7 +157,7 @@ func (r *release) upgrade(replicas int) {
 
 func (r *release) scale(replicas int) {
 	var stops sync.WaitGroup
-	for i, name := range podNames {
+	for i, name := range r.podNames() {
 		switch pod := r.pods[name]; {
 		case i < replicas && pod == nil:
 			r.pods[name] = r.runPod(name, r.template().at("spec"), r.objects, "data-"+name)
@@ -164,7 +173,8 @@ func (r *release) scale(replicas int) {
 func (r *release) startJob(prefix string) *process {
 	for name, job := range r.objects {
 		if strings.HasPrefix(name, "Job/"+prefix) {
-			return r.runPod(prefix, job.at("spec template spec"), r.objects, "")
+			spec := job.at("spec template spec")
+			return r.runPod(prefix, spec, r.objects, spec.text("volumes 0 persistentVolumeClaim claimName"))
 		}
 	}
 	return nil
@@ -185,8 +195,8 @@ func (r *release) completeJob(prefix string) {
 
 // expectCluster checks that the first replicas pods are the voters, and that each delivers the stored message.
 func (r *release) expectCluster(replicas int) {
-	r.awaitVoters(podNames[:replicas])
-	for _, name := range podNames[:replicas] {
+	r.awaitVoters(r.podNames()[:replicas])
+	for _, name := range r.podNames()[:replicas] {
 		r.ask(name, rootKey, "ReceiveMessage&VisibilityTimeout=0&WaitTimeSeconds=5", "<Body>kept</Body>")
 	}
 }
