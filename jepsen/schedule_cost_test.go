@@ -207,7 +207,7 @@ func liveHeap(b *testing.B, node *fault.Node) float64 {
 	return sampleValue(b, metrics, "go_memstats_heap_alloc_bytes") - sampleValue(b, metrics, "holdfast_pending_body_bytes")
 }
 
-func adminText(b *testing.B, node *fault.Node, path string) string {
+func adminText(b testing.TB, node *fault.Node, path string) string {
 	body, err := turn.Holdfast{Admins: []string{node.Admin()}}.Get(b.Context(), 0, path)
 	testenv.Must(b, err)
 	return string(body)
