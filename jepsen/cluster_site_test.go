@@ -20,7 +20,7 @@ func startSites(t *testing.T, count int, roundTrip time.Duration, encrypted bool
 	both, far, err := c.WithSite(t.Context(), count, nil, nil)
 	testenv.Must(t, err)
 	t.Cleanup(func() {
-		killAll(t, far...)
+		testenv.Must(t, both.Kill())
 		for _, n := range far {
 			if output := n.Output(); t.Failed() {
 				t.Logf("output of %s ends:\n%s", both.Name(n), output[max(0, len(output)-4096):])
