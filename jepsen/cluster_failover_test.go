@@ -58,7 +58,7 @@ func failOver(t *testing.T, keyFlags []string) {
 	stopSending()
 
 	c.kill(standby)
-	expectRecover(t, 0, "holdfast serve", slices.Concat([]string{"--supersede", standby.DataDir()}, keyFlags)...)
+	expectRecover(t, 0, "May be missing", slices.Concat([]string{"--supersede", standby.DataDir()}, keyFlags)...)
 	restart(t, standby)
 	expectPrefixes(t, acknowledged(c.recorder), receiveGroups(t, c.unrecorded(standby), q), safe)
 }
