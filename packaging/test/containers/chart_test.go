@@ -22,7 +22,9 @@ const options = "masterKeySecret=master,encrypt=true,apiTLS.secretName=api,admin
 const failingOver = secure + ",masterKeySecret=master,replicas=1,standbyOf=a=a:4568,failover=true"
 
 func TestLint(t *testing.T) {
-	for _, values := range []string{"insecure=true,replicas=1", "insecure=true,adminTLS.secretName=admin", secure, secure + ",replicas=5," + options, failingOver} {
+	for _, values := range []string{
+		"insecure=true,replicas=1", "insecure=true,adminTLS.secretName=admin", secure, secure + ",replicas=5," + options, failingOver,
+	} {
 		if output, err := helm(t, "lint", "--strict", chart, "--set", values); err != nil {
 			t.Errorf("%s: %v\n%s", values, err, output)
 		}
