@@ -20,6 +20,7 @@ type Fault struct {
 	needs    []*need       // prerequisites, which Probe checks
 	inject   injector      // nil if a prerequisite can never be met
 	shortest time.Duration // minimum duration for the fault to have an effect
+	overhead time.Duration // time that the plan allows for preparing and dismantling the fault
 	outage   bool          // the fault may make the whole cluster unavailable
 }
 
@@ -350,22 +351,22 @@ var backupFaults = family("backup", []Fault{
 var siteFaults = family("site", []Fault{
 	{
 		Name: "site-cut", Summary: "the link to a standby's site is cut",
-		roles: standby, inject: withStandby((*sites).cutLink), needs: []*need{members},
+		roles: standby, inject: withStandby((*sites).cutLink), needs: []*need{members}, overhead: 6 * time.Second,
 	},
 	{
 		Name: "site-slow", Summary: "the link to a standby's site has 100 to 500 ms of latency, and carries 1 Mbit/s",
-		roles: standby, inject: withStandby((*sites).slowLink), needs: []*need{members},
+		roles: standby, inject: withStandby((*sites).slowLink), needs: []*need{members}, overhead: 6 * time.Second,
 	},
 	{
 		Name: "standby-pause", Summary: "SIGSTOP of a standby",
-		roles: standby, inject: withStandby((*sites).pause), needs: []*need{members},
+		roles: standby, inject: withStandby((*sites).pause), needs: []*need{members}, overhead: 6 * time.Second,
 	},
 	{
 		Name: "standby-kill", Summary: "SIGKILL of a standby",
-		roles: standby, inject: withStandby((*sites).kill), needs: []*need{members},
+		roles: standby, inject: withStandby((*sites).kill), needs: []*need{members}, overhead: 6 * time.Second,
 	},
 	{
 		Name: "site-move", Summary: "three standbys are promoted and the old voters removed; then the cluster moves back",
-		roles: all, inject: (*injection).moveSite, needs: []*need{members}, outage: true,
+		roles: all, inject: (*injection).moveSite, needs: []*need{members}, overhead: time.Minute, outage: true,
 	},
 })

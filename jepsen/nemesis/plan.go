@@ -76,7 +76,7 @@ func NewPlan(o PlanOptions) (Plan, error) {
 			Hold: between(random, shortest, 2*shortest), Rest: rest, Seed: random.Uint64(),
 		}
 		plan.Steps = append(plan.Steps, s)
-		at += s.Hold + s.Rest
+		at += f.overhead + s.Hold + s.Rest
 	}
 	return plan, nil
 }
