@@ -18,6 +18,7 @@ const (
 	Follower Role = "follower"
 	Majority Role = "majority" // the leader and a follower
 	All      Role = "all"
+	Standby  Role = "standby" // a node at a second site, which is a member only during the fault
 )
 
 // Plan is the fault schedule of a run. The same options yield the same plan, and a greater Length only appends steps.
@@ -75,7 +76,7 @@ func NewPlan(o PlanOptions) (Plan, error) {
 			Hold: between(random, shortest, 2*shortest), Rest: rest, Seed: random.Uint64(),
 		}
 		plan.Steps = append(plan.Steps, s)
-		at += s.Hold + s.Rest
+		at += f.overhead + s.Hold + s.Rest
 	}
 	return plan, nil
 }
