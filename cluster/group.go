@@ -191,6 +191,7 @@ func (g *group) guard(transport raftguard.Transport) *raftguard.Guard {
 		Reopen:     g.reopenOrExit,
 		BreakLinks: g.breakLinks,
 		Installed:  func(err error) { g.installed.Store(&err) },
+		Elapsed:    g.elapsed,
 		Logger:     g.log,
 
 		StaleLeader: func() bool { return raftguard.HasStaleLeader(g.raft.Load()) },

@@ -146,18 +146,23 @@ func TestLeadersDieWhileADistantStandbyCatchesUp(t *testing.T) {
 }
 
 // The link needs 8 s for the backlog, so a request that holds most of it times out.
+// The load takes 70% of the link, so requests that time out and are repeated would keep the standby behind.
 func TestStandbyCatchesUpOverASlowLink(t *testing.T) {
 	t.Parallel()
 	inCluster(t, func(t *testing.T, c *nodes) {
-		s := c.addStandby()
+		s, leader, body := c.addStandby(), c.list[c.leader()], strings.Repeat("x", 16_000)
 		c.stop(s)
-		for range 1000 {
-			send(t, c.list[c.leader()], strings.Repeat("x", 1000), 0)
+		for range 300 {
+			send(t, leader, body, 0)
 		}
-		c.lan.slow(128 << 10)
+		c.lan.slow(512 << 10)
 		defer c.lan.slow(0)
-		n, goal := c.start(s), c.list[c.leader()].machine.AppliedIndex()
-		c.await("all applied", time.Minute, func() bool { return n.machine.AppliedIndex() >= goal })
+		n, ticks := c.start(s), time.Tick(44*time.Millisecond)
+		for began := time.Now(); leader.machine.AppliedIndex() > n.machine.AppliedIndex()+10; <-ticks {
+			if send(t, leader, body, 0); time.Since(began) > time.Minute {
+				t.Fatalf("the standby is still %d entries behind", leader.machine.AppliedIndex()-n.machine.AppliedIndex())
+			}
+		}
 	})
 }
 

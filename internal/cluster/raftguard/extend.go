@@ -2,18 +2,42 @@ package raftguard
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
 
 const (
-	// minExtendedBytes is the size to which the first request is extended, and the first after a failure. The size then
-	// doubles up to maxAppendBytes, so that a link too slow for the largest request still makes progress.
+	// minExtendedBytes is the size to which the first request is extended, and the first after a failure.
 	minExtendedBytes = 64 << 10
+
+	// The size doubles if the previous request of full size was sent within growWithin, and halves after shrinkAfter.
+	// Two requests in flight then stay within Raft's timeout on a link of any speed.
+	growWithin  = 400 * time.Millisecond
+	shrinkAfter = time.Second
 
 	// entryOverhead is about what an entry takes on the wire besides its data.
 	entryOverhead = 100
 )
+
+// extension is the last request to a non-voter that was extended to its full size.
+type extension struct {
+	bytes int
+	at    time.Duration // on the elapsed clock
+}
+
+// extendedBytes returns the size to which a request to a non-voter is extended now.
+func (g *Guard) extendedBytes(to raft.ServerID) int {
+	stored, _ := g.extensions.Load(to)
+	last, _ := stored.(extension)
+	switch since := g.Elapsed() - last.at; {
+	case since < growWithin:
+		last.bytes *= 2
+	case since > shrinkAfter:
+		last.bytes /= 2
+	}
+	return min(max(last.bytes, minExtendedBytes), maxAppendBytes)
+}
 
 // extend appends further committed entries to a request for a non-voter. Raft sends at most two requests of
 // MaxAppendEntries per round trip, which a distant member needs to exceed. It resumes after a request's last entry,
@@ -27,8 +51,7 @@ func (g *Guard) extend(to raft.ServerID, args *raft.AppendEntriesRequest) {
 	if len(args.Entries) == 0 || lastIndexOf(args) >= committed || !slices.ContainsFunc(g.Servers(), isRecipient) {
 		return
 	}
-	stored, _ := g.extendedBytes.LoadOrStore(to, minExtendedBytes)
-	limit, size := stored.(int), 0
+	limit, size := g.extendedBytes(to), 0
 	for _, e := range args.Entries {
 		size += len(e.Data) + entryOverhead
 	}
@@ -40,5 +63,5 @@ func (g *Guard) extend(to raft.ServerID, args *raft.AppendEntriesRequest) {
 		args.Entries = append(args.Entries, e)
 		size += len(e.Data) + entryOverhead
 	}
-	g.extendedBytes.Store(to, min(2*limit, maxAppendBytes))
+	g.extensions.Store(to, extension{limit, g.Elapsed()})
 }

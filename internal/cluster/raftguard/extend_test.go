@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -12,6 +13,7 @@ import (
 func newExtender(t *testing.T) (*sender, *raft.AppendEntriesRequest) {
 	s, request := newSender(), &raft.AppendEntriesRequest{Term: 3, PrevLogEntry: 10, PrevLogTerm: 3, LeaderCommitIndex: 30}
 	s.Log, s.Servers = raft.NewInmemStore(), func() []raft.Server { return []raft.Server{{ID: "n2/1", Suffrage: raft.Nonvoter}} }
+	s.Elapsed = func() time.Duration { return 0 }
 	data := make([]byte, 1<<10-entryOverhead)
 	for index := uint64(1); index <= 10_000; index++ {
 		e := &raft.Log{Index: index, Term: 3, Data: data}
@@ -57,18 +59,21 @@ func TestRequestToANonvoterIsExtendedWithCommittedEntries(t *testing.T) {
 	}
 }
 
-func TestExtendedRequestsDoubleUpToTheLimit(t *testing.T) {
+func TestExtendedRequestsFollowThePaceOfTheLink(t *testing.T) {
 	s, first := newExtender(t)
 	first.LeaderCommitIndex = 10_000
 	var got []int
-	for range 8 {
+	var now time.Duration
+	s.Elapsed = func() time.Duration { return now }
+	for _, ms := range []time.Duration{0, 200, 200, 700, 200, 200, 200, 200, 200, 1100, 1100} {
+		now += ms * time.Millisecond
 		r := *first
 		if err := s.prepare("n2/1", &r); err != nil {
 			t.Fatal(err)
 		}
 		got = append(got, len(r.Entries))
 	}
-	if want := []int{64, 128, 256, 512, 1024, 2048, 4096, 4096}; !slices.Equal(got, want) {
+	if want := []int{64, 128, 256, 256, 512, 1024, 2048, 4096, 4096, 2048, 1024}; !slices.Equal(got, want) {
 		t.Errorf("got requests of %v KiB, want %v", got, want)
 	}
 }

@@ -3,6 +3,7 @@ package raftguard
 import (
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -20,7 +21,7 @@ type Guard struct {
 
 	heartbeats sync.Map // raft.ServerID → *atomic.Uint64: number of heartbeats that the follower has responded to
 
-	extendedBytes sync.Map // raft.ServerID → int: the size to which the non-voter's next request is extended
+	extensions sync.Map // raft.ServerID → extension
 }
 
 // Transport is a transport that a Guard can wrap. Without WithPreVote, Raft would skip the pre-vote phase.
@@ -59,7 +60,9 @@ type Config struct {
 	BreakLinks func(raft.ServerAddress)
 	// Installed is called with the result of each snapshot installation: nil on success.
 	Installed func(error)
-	Logger    *slog.Logger
+	// Elapsed is a monotonic clock.
+	Elapsed func() time.Duration
+	Logger  *slog.Logger
 }
 
 // New wraps inner in a Guard. Raft closes the Guard, which then closes inner.

@@ -39,7 +39,7 @@ func (g *Guard) AppendEntries(
 	}
 	for raisesBackoff(args, resp, err) && g.awaitFollower(id, target, args.Term) {
 		g.Logger.Debug("repeating a failed append without its entries", "to", id, "entries", len(args.Entries), "err", err)
-		g.extendedBytes.Delete(id)
+		g.extensions.Delete(id)
 		args.Entries, *resp = nil, raft.AppendEntriesResponse{}
 		if err := g.prepare(id, args); err != nil {
 			return err
