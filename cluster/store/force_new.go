@@ -67,6 +67,22 @@ func ForceNew(ctx context.Context, dir string, r ForceNewOptions) (_ NewCluster,
 	return s.forceNew(ctx, dir, recovering, r)
 }
 
+// Supersede makes the cluster of a stopped node fence those that ForceNew recovered it from without
+// ForceNewOptions.Supersede. It returns the new identity.
+func Supersede(dir string, keys *keyring.Ring) (_ Identity, err error) {
+	id, _, err := loadIdentity(dir)
+	if err != nil {
+		return Identity{}, openError(dir, err)
+	}
+	s, err := openOffline(dir, recovering, ForceNewOptions{NodeName: id.Name, MasterKeys: keys})
+	if err != nil {
+		return Identity{}, err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	err = s.Amend((*Identity).supersede)
+	return s.Identity(), err
+}
+
 // openOffline opens a data directory for a command that modifies it, without checking which node it belongs to.
 func openOffline(dir, command string, r ForceNewOptions) (*Stores, error) {
 	s, _, err := Open(Config{
@@ -103,10 +119,14 @@ func (s *Stores) forceNew(ctx context.Context, dir, command string, r ForceNewOp
 	}
 	gap := newIdentifierGap()
 	id, index, term := mintIdentity(r.NodeName, false), last+gap, extent.Term+1
-	old := s.Identity()
-	id.Supersedes = old.Supersedes
-	if r.Supersede && !slices.Contains(old.Supersedes, old.ClusterID) {
-		id.Supersedes = append(slices.Clone(old.Supersedes), old.ClusterID)
+	if old := s.Identity(); command == recovering { // a restored backup never fences its original
+		id.Supersedes, id.Unfenced = old.Supersedes, old.Unfenced
+		if !slices.Contains(old.Supersedes, old.ClusterID) {
+			id.Unfenced = append(slices.Clip(old.Unfenced), old.ClusterID)
+		}
+	}
+	if r.Supersede {
+		id.supersede()
 	}
 	if s.Encrypted {
 		id.Format = encryptedFormat

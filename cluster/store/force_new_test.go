@@ -96,6 +96,23 @@ func TestInterruptedForceNewStillSupersedesTheOldCluster(t *testing.T) {
 	}
 }
 
+func TestSupersedeAfterEachRecoveryThatOmittedIt(t *testing.T) {
+	dir, first := formedDir(t, "eu-west-1")
+	second, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{Supersede: true})
+	testenv.Must(t, err)
+	third, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{})
+	testenv.Must(t, err)
+	if got := third.Identity.Supersedes; !slices.Equal(got, []string{first.ClusterID}) {
+		t.Errorf("without the option: got %v, want only the first cluster", got)
+	}
+	_, err = store.Supersede(dir, nil)
+	testenv.Must(t, err)
+	id, _, _, err := replay(t, dir)
+	if want := []string{first.ClusterID, second.Identity.ClusterID}; err != nil || !slices.Equal(id.Supersedes, want) || id.ClusterID != third.Identity.ClusterID {
+		t.Errorf("got %+v, %v; want the third cluster to supersede %v", id, err, want)
+	}
+}
+
 // replay opens dir as a node would, and returns its identity, its settings and its oldest log index.
 func replay(t *testing.T, dir string) (id store.Identity, settings raftfsm.Settings, oldest uint64, err error) {
 	s, id, err := openAsNode(dir)

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -53,6 +54,18 @@ type Identity struct {
 	// Supersedes lists the IDs of the clusters from which this one, or one of its predecessors, has taken over, oldest
 	// first. A node that joins copies the list.
 	Supersedes []string `json:"supersedes,omitempty"`
+	// Unfenced lists the IDs of the clusters that this directory was recovered from without superseding them.
+	Unfenced []string `json:"unfenced,omitempty"`
+}
+
+// supersede moves the clusters in Unfenced to Supersedes.
+func (id *Identity) supersede() {
+	for _, cluster := range id.Unfenced {
+		if !slices.Contains(id.Supersedes, cluster) {
+			id.Supersedes = append(slices.Clip(id.Supersedes), cluster)
+		}
+	}
+	id.Unfenced = nil
 }
 
 // Founder is a bootstrap node: one of the initial members of a cluster.

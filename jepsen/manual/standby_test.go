@@ -43,6 +43,8 @@ func TestStandbyPage(t *testing.T) {
 		s.Kill()
 	}
 	testenv.Contains(t, p.Shell("holdfast recover --dry-run /srv/s1"), "Without --supersede")
+	p.Shell("cp -a /srv/s1 /srv/forgotten; holdfast recover /srv/forgotten")
+	testenv.Contains(t, p.Shell("holdfast recover --supersede /srv/forgotten"), "Recovered", "stop serving only once")
 	said := p.Run("--supersede")
 	testenv.Contains(t, said, "May be missing: writes that n1, n2, n3 acknowledged", "including --cluster")
 	if strings.Contains(said, "removed") || strings.Contains(said, "single node") || strings.Contains(said, "Without --supersede") {

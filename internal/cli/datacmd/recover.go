@@ -37,9 +37,8 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	}
 	chosen, others := directories[0], directories[1:]
 	report, refusal := newRecoverReport(directories), recovery.Check(chosen, others)
-	if refusal == nil && c.Supersede && !recovery.Needed(chosen) && len(chosen.Identity.Supersedes) == 0 {
-		refusal = fmt.Errorf("%q is the only voter of its cluster, so it has no old cluster to supersede: "+
-			"if it was recovered without --supersede, keep the old members stopped", chosen.Dir)
+	if id := chosen.Identity; refusal == nil && c.Supersede && !recovery.Needed(chosen) && len(id.Supersedes)+len(id.Unfenced) == 0 {
+		refusal = fmt.Errorf("%q is the only voter of its cluster and was not recovered from another, so it has no old cluster to supersede", chosen.Dir)
 	}
 	switch {
 	case refusal != nil:
@@ -47,6 +46,9 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 		refusal = fmt.Errorf("%w; nothing was changed", refusal)
 	case !recovery.Needed(chosen):
 		report.Outcome, report.Supersedes = recoverNeedless, chosen.Identity.Supersedes
+		if c.Supersede && len(chosen.Identity.Unfenced) > 0 {
+			report.Outcome = recoverPossible
+		}
 		if report.needs, err = readStartNeeds(out.Ctx, dataDirectory(chosen.Dir, keys)); err != nil {
 			return fmt.Errorf("%w; nothing was changed", err)
 		}
@@ -63,22 +65,32 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 		return err
 	}
 	if report.Outcome == recoverPossible && !c.DryRun {
-		_, _ = fmt.Fprintf(out.Stderr, "recovering %q\n", chosen.Dir)
-		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // Loss is unknown when resuming an interrupted recovery, so assume a minority
-		made, err := store.ForceNew(out.Ctx, chosen.Dir, store.ForceNewOptions{
-			Minority: minority, Supersede: c.Supersede, MasterKeys: keys, Services: services.All().Registry(),
-		})
-		if err != nil {
+		if err := c.recover(out, chosen, keys, report); err != nil {
 			return fmt.Errorf("%w; the recovery is not finished, and it is safe to run this command again", err)
 		}
-		report.Outcome, report.ClusterID, report.needs = recoverDone, made.Identity.ClusterID, made.Needs
-		report.Supersedes = made.Identity.Supersedes
 	}
 	if c.JSON {
 		return errors.Join(refusal, cmdutil.WriteJSON(out.Stdout, report))
 	}
 	_, err = fmt.Fprint(out.Stdout, report.conclusion())
 	return errors.Join(refusal, err)
+}
+
+// recover recovers a directory, or only adds --supersede to an earlier recovery, and completes the report.
+func (c *RecoverCommand) recover(out *cmdutil.Console, dir store.SurveyedDir, keys *keyring.Ring, report *recoverReport) (err error) {
+	made := store.NewCluster{Needs: report.needs}
+	if recovery.Needed(dir) {
+		_, _ = fmt.Fprintf(out.Stderr, "recovering %q\n", dir.Dir)
+		minority := report.Loss == nil || len(report.Loss.Unseen) > 0 // Loss is unknown when resuming an interrupted recovery, so assume a minority
+		made, err = store.ForceNew(out.Ctx, dir.Dir, store.ForceNewOptions{
+			Minority: minority, Supersede: c.Supersede, MasterKeys: keys, Services: services.All().Registry(),
+		})
+	} else {
+		made.Identity, err = store.Supersede(dir.Dir, keys)
+	}
+	report.Outcome, report.ClusterID, report.needs = recoverDone, made.Identity.ClusterID, made.Needs
+	report.Supersedes = made.Identity.Supersedes
+	return err
 }
 
 func readStartNeeds(ctx context.Context, dir store.Directory) (needs store.StartNeeds, err error) {

@@ -77,7 +77,7 @@ func (r *recoverReport) writeFindings(w io.Writer) error {
 		_, _ = fmt.Fprintln(table, strings.Join(lossLines(*r.Loss, r.Dirs[0].Time), "\n"))
 	}
 	if r.unfenced {
-		_, _ = fmt.Fprintln(table, "Without --supersede, the old members serve again when they restart. A failover to a standby needs that flag.")
+		_, _ = fmt.Fprintln(table, "Without --supersede, the old members serve again when they restart. For a failover to a standby, run this command with that flag; it can still be added afterward.")
 	}
 	return cmdutil.Flush(table)
 }
@@ -132,7 +132,8 @@ func (r *recoverReport) conclusion() string {
 		return fmt.Sprintf("%q is already a single-node cluster. Nothing was changed. Start it with:\n%s", f.Dir, serve)
 	case recoverDone:
 		return fmt.Sprintf("Recovered as the new cluster %s. %s"+
-			"Start the other nodes with empty data directories and add them (see holdfast member add --help). Never start them on their old directories.\n", r.ClusterID, start)
+			"Start the other nodes with empty data directories and a --cluster that lists %s, and add them (see holdfast member add --help). "+
+			"Never start them on their old directories.\n", r.ClusterID, start, f.Node)
 	}
 	return ""
 }
