@@ -350,7 +350,7 @@ func leftOutAdvice(t peer.Target) string {
 
 // noMemberAdvice returns operator advice for a node that the cluster does not list as a member.
 func noMemberAdvice(t peer.Target) string {
-	return "to add this node to the cluster, run " + memberCommandElsewhere(AddMember, t) + "; if it should not join, check its --node and --cluster"
+	return "to add this node to the cluster, run " + memberCommandElsewhere(AddMember, t) + ", and add --standby if it is at a standby site; if it should not join, check its --node and --cluster"
 }
 
 // names reports whether s.Members includes the given name.

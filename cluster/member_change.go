@@ -149,8 +149,11 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 	if n.clusterID() == "" {
 		return MemberProgress{}, refuseChange(RefusedAlone, "%s has not joined a cluster yet: set --admin to the admin port of a member", n.config.NodeName)
 	}
-	if err := n.checkStandbyVersion(c); err != nil {
-		return MemberProgress{}, err
+	if n.stores.Identity().SupersededBy != "" {
+		return MemberProgress{}, refuseChange(RefusedAlone, "%s", n.supersededReason())
+	}
+	if progress, err := n.checkStandbyVersion(c); progress.Stage != "" || err != nil {
+		return progress, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.RequestTimeout)
 	defer cancel()

@@ -18,14 +18,18 @@ func (n *Node) IsStandby() bool {
 	return ok && n.group.isStandby(own)
 }
 
-// checkStandbyVersion rejects a change that concerns a standby while a leader of an earlier release is possible, which
-// would ignore MemberChange.Standby.
-func (n *Node) checkStandbyVersion(c MemberChange) error {
-	if version := n.machine.Version(); version < standby.Version && (c.Standby || c.Action == PromoteMember) {
-		return refuseChange(RefusedVersion, "standbys need state version %d, and the cluster is at version %d: upgrade all members, and check state-version-limit",
-			standby.Version, version)
+// checkStandbyVersion stops a change that concerns a standby while a leader of an earlier release is possible, which
+// would ignore MemberChange.Standby. It returns neither progress nor an error if the change may go on.
+func (n *Node) checkStandbyVersion(c MemberChange) (MemberProgress, error) {
+	switch version := n.machine.Version(); {
+	case version >= standby.Version, !c.Standby && c.Action != PromoteMember:
+		return MemberProgress{}, nil
+	case !n.readiness.hasCaughtUp():
+		return atStage(StageWaiting, "%s is catching up with the leader", n.config.NodeName), nil
+	default:
+		return MemberProgress{}, refuseChange(RefusedVersion,
+			"standbys need state version %d, and the cluster is at version %d: upgrade all members, and check state-version-limit", standby.Version, version)
 	}
-	return nil
 }
 
 // listStandby commits whether a name belongs to a standby. The name must be listed before its node is added, and until
@@ -42,10 +46,17 @@ func (r reconfiguration) listStandby(ctx context.Context, name string, listed bo
 	return nil
 }
 
-// promote makes a standby an ordinary non-voter, which completeChanges promotes once it has caught up.
+// promote makes a standby an ordinary non-voter, which completeChanges promotes. It waits until the standby has caught
+// up, because that step cannot be undone.
 func (r reconfiguration) promote(ctx context.Context, s seat) (MemberProgress, error) {
-	if err := r.listStandby(ctx, s.Name, false); err != nil {
-		return MemberProgress{}, err
+	if _, fit := r.members.keepingUp(s.Name); fit {
+		if err := r.listStandby(ctx, s.Name, false); err != nil {
+			return MemberProgress{}, err
+		}
 	}
-	return r.progressOf(s), nil
+	progress := r.progressOf(s)
+	if progress.Stage == StageDone && !s.votes { // it has caught up just now
+		progress = spreading()
+	}
+	return progress, nil
 }

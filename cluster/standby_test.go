@@ -160,6 +160,24 @@ func TestPromoteAndRemoveStandbys(t *testing.T) {
 	})
 }
 
+func TestAbandonedPromotionOfAStandbyThatIsDownChangesNothing(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		s := c.addStandby()
+		c.kill(s)
+		time.Sleep(2 * upFor)
+		if p, err := c.step(0, PromoteMember, s); err != nil || p.Stage != StageWaiting {
+			t.Errorf("got %+v, %v; want it to wait", p, err)
+		}
+		c.stop(0)
+		c.start(0)
+		if _, err := c.step(0, PromoteMember, s); err != nil {
+			t.Errorf("through a node that has just started: %v", err)
+		}
+		c.start(s)
+		c.expectStandby(s)
+	})
+}
+
 func TestNameOfAnAbandonedStandbyCanBeAddedAsAVoter(t *testing.T) {
 	inCluster(t, func(t *testing.T, c *nodes) {
 		added := c.newcomer()
