@@ -39,6 +39,7 @@ type members struct {
 	suggested map[string]string        // addresses recorded by suggest, by name
 	heard     map[string]report        // latest ping response, by name
 	fails     map[string]error         // error of the latest ping if it failed, by name
+	lost      map[string]bool          // see hasLostData
 	calls     map[string]time.Duration // when each member last pinged this node, or last came up
 	term      uint64                   // term of the newest leader that has responded to a ping
 }
@@ -62,7 +63,7 @@ func newMembers(self string, told []peer.Target, elapsed func() time.Duration) *
 		self: peer.Target{Name: self}, elapsed: elapsed,
 		configuration: func() []raft.Server { return nil }, reseated: make(chan struct{}),
 		found: map[string]string{}, suggested: map[string]string{},
-		heard: map[string]report{}, calls: map[string]time.Duration{}, fails: map[string]error{},
+		heard: map[string]report{}, calls: map[string]time.Duration{}, fails: map[string]error{}, lost: map[string]bool{},
 	}
 	for _, t := range told {
 		if t.Name == self {
@@ -110,6 +111,7 @@ func (m *members) reseat() {
 		if !seats.has(s) {
 			delete(m.heard, s.Name)
 			delete(m.fails, s.Name)
+			delete(m.lost, s.Name)
 			delete(m.calls, s.Name)
 			delete(m.found, s.Name)
 			delete(m.suggested, s.Name)
@@ -172,6 +174,7 @@ func (m *members) record(p pong, applied uint64) {
 		m.calls[p.Name] = now
 	}
 	delete(m.fails, p.Name)
+	delete(m.lost, p.Name)
 	r := report{pong: p, at: now, lag: applied - min(applied, p.Applied), goal: applied, keepsUp: wasUp && p.Applied >= before.goal}
 	r.milestone, r.milestoneAt = applied, now
 	if wasUp && p.Applied < before.milestone {
@@ -185,6 +188,17 @@ func (m *members) fail(name string, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.fails[name] = err
+	if _, foreign := peer.OtherCluster(err); foreign || peer.Misfit(err) {
+		m.lost[name] = true
+	}
+}
+
+// hasLostData reports whether, since its last ping response, a member was found with no data or with data that the
+// cluster rejects, such as a stale copy.
+func (m *members) hasLostData(name string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.lost[name]
 }
 
 // silent returns the error of the latest ping to a member, or nil if the member responded.

@@ -223,7 +223,7 @@ func (n *Node) pong(_ context.Context, from string, _ []byte) []byte {
 		Supports: raftfsm.StateVersion, InForce: n.machine.Version(), Mark: n.group.history().Mark(), Ports: n.config.Site.Ports,
 		MasterKeys: n.Keyring().Fingerprints(), Encrypted: n.stores.Encrypted, Console: n.config.Console, EnforcedAt: n.enforcedAt(),
 	}
-	p.SigningPercent, p.Memory, p.RecoveryPoints = n.signingPercent(), n.config.Memory, n.updateRecoveryPoints(nil)
+	p.SigningPercent, p.Memory, p.RecoveryPoints = n.signingPercent(), n.config.Memory, n.recoveryPointsToReport()
 	p.Ready, p.Unfit, p.KeyFile = len(n.ownReasons()) == 0, n.whyNotLead(), n.lastKeyFile()
 	if p.Unfit != "" {
 		// A leader of an older release ignores Unfit, but transfers only to a member with space above its reserve.
@@ -240,7 +240,7 @@ func (n *Node) heard(p pong, sent, received time.Duration) {
 	}
 	n.peerAccess.note(p.ClusterID, p.EnforcedAt)
 	n.stores.Committed.Hear(store.Note{RaftID: p.RaftID, Term: p.Term, Committed: min(max(p.Commit, p.Mark.Index), p.Last)})
-	n.updateRecoveryPoints(p.RecoveryPoints)
+	n.updateRecoveryPoints(p)
 	if n.members.roster().votes(p.Name) {
 		n.clock.Heard(p.Name, p.Clock, sent, received)
 	}

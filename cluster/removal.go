@@ -110,7 +110,7 @@ func (n *Node) takePart(ctx context.Context) {
 		if !ctxtime.Sleep(ctx, pingEvery) {
 			return
 		}
-		n.updateRecoveryPoints(nil) // pings do that too, but a single voter has none while its standby is down
+		n.updateRecoveryPoints(pong{}) // pings do that too, but a single voter has none while its standby is down
 		now := n.group.membership()
 		for _, id := range before.ids() {
 			if !slices.Contains(now.ids(), id) {

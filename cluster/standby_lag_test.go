@@ -97,3 +97,52 @@ func TestStatusShowsTheClockOffsetOfAStandby(t *testing.T) {
 		}
 	})
 }
+
+func TestLagIsNotUnderstatedAfterAllVotersRestartWithClocksBehind(t *testing.T) {
+	t.Parallel()
+	inCluster(t, func(t *testing.T, c *nodes) {
+		s := c.addStandby()
+		time.Sleep(time.Minute) // the recovery point advances past the last entry
+		for i := range 3 {
+			c.kill(i)
+		}
+		for i := range 3 {
+			c.configs[i].Now = func() time.Time { return time.Now().Add(-40 * time.Second) }
+			c.start(i)
+		}
+		c.awaitReady()
+		time.Sleep(2 * time.Second)
+		c.isolate(s)
+		send(t, c.list[c.leader()], "missed", 0)
+		written := time.Now()
+		time.Sleep(10 * time.Second)
+		c.expectLag(s, written, time.Second)
+		if got := c.standbyStatus(s, s).StandbyLag; got < 10*time.Second {
+			t.Errorf("the standby reports a lag of %v, want at least 10s", got)
+		}
+	})
+}
+
+func TestStandbyThatLostItsDataLacksEveryWrite(t *testing.T) {
+	t.Parallel()
+	inCluster(t, func(t *testing.T, c *nodes) {
+		began := time.Now()
+		s := c.addStandby()
+		send(t, c.list[c.leader()], "lost", 0)
+		written, leader := time.Now(), c.leader()
+		time.Sleep(10 * time.Second)
+		c.kill(leader) // the standby reports a later term than that of the write
+		c.awaitLeader()
+		c.start(leader)
+		time.Sleep(10 * time.Second)
+		c.kill(s)
+		c.wipe(s)
+		c.start(s)
+		time.Sleep(5 * time.Second)
+		slack := written.Sub(began) + 5*time.Second // the first term began before the test
+		c.expectLag(s, written, slack)
+		c.kill(s)
+		time.Sleep(5 * time.Second)
+		c.expectLag(s, written, slack)
+	})
+}
