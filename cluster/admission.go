@@ -21,11 +21,11 @@ type shortage struct {
 	// acceptedPending is the size of unsaved bodies, in bytes, at which already accepted work must wait too. It is a
 	// threshold rather than a flag because bodies grow too fast to be checked only at each gauge reading.
 	acceptedPending int64
+	// bodyLimit is the corresponding threshold for new work. It is 0 before the first reading.
+	bodyLimit int64
 	// room is the reading.room that a majority of the disks have, and unsaved the size of unsaved bodies that it includes.
 	// Admission updates both between readings, for the same reason.
 	room, unsaved int64
-	// bodyLimit is the corresponding threshold for new work. It is 0 before the first reading.
-	bodyLimit int64
 }
 
 // admission applies backpressure to state-growing commands before they are proposed. New work waits in FIFO order.

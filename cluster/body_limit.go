@@ -8,14 +8,21 @@ const (
 	pendingMemoryShare = 4
 )
 
-// bodyLimit returns the bytes of unsaved bodies at which sends are throttled, given this node's memory limit and the
-// other members that are up.
+// bodyLimit returns the bytes of unsaved bodies at which sends are throttled, given this node's memory limit and
+// reading.room, and the other members that are up.
 //
 // The member with the least memory decides, because a follower holds the same bodies and cannot throttle the leader. A
-// member of an older release reports no memory limit, which selects the lower bound, as on that release.
-func bodyLimit(memory int64, up []pong) int64 {
+// member of an older release reports no memory limit, which selects the lower bound, as on that release. So does any
+// disk without room for the snapshot, because the reserve is not meant for a larger one.
+func bodyLimit(memory, room int64, up []pong) int64 {
 	for _, p := range up {
 		memory = min(memory, p.Memory)
+		if p.DiskRoom != nil {
+			room = min(room, *p.DiskRoom)
+		}
+	}
+	if room < 0 {
+		return minPendingBodies
 	}
 	return min(max(memory/pendingMemoryShare, minPendingBodies), maxPendingBodies)
 }

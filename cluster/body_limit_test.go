@@ -21,7 +21,7 @@ func TestBodyLimits(t *testing.T) {
 		{"large", 64 << 30, nil, 2 << 30, 1536 << 20},
 		{"member of an older release", 64 << 30, []pong{{Memory: 64 << 30}, {}}, 192 << 20, 144 << 20},
 	} {
-		sends := bodyLimit(test.memory, test.up)
+		sends := bodyLimit(test.memory, 0, test.up)
 		if accepted := acceptedBodyLimit(test.memory, sends); sends != test.sends || accepted != test.accepted {
 			t.Errorf("%s: got limits %d and %d, want %d and %d", test.name, sends, accepted, test.sends, test.accepted)
 		}
@@ -65,25 +65,50 @@ func TestMemberWithTheLeastMemoryLimitsUnsavedBodies(t *testing.T) {
 	})
 }
 
-func TestUnsavedBodiesExceedTheLowerBoundOnlyIfTheirSnapshotFits(t *testing.T) {
-	const unsaved = 1 << 30
+func TestUnsavedBodiesExceedTheLowerBoundOnlyIfTheirSnapshotFitsOnEveryDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var free atomic.Int64
-		free.Store(2 * unsaved)
-		config := bubbleConfig()
-		config.Memory, config.DiskReserve = 64<<30, testReserve
-		config.FreeDisk = func() (int64, error) { return free.Load(), nil }
-		n := start(t, config)
-		setUnsaved(n, unsaved)
-		for _, step := range []struct {
-			free      int64
-			sendsWait bool
-		}{{2 * unsaved, false}, {unsaved, true}} {
-			free.Store(step.free)
-			n.gauges.look()
-			if got := slices.Contains(n.Status().Held, HeldForBodies); got != step.sendsWait {
-				t.Errorf("with %d bytes free: sends wait %t, want %t", step.free, got, step.sendsWait)
+		const ample, unsaved = 1 << 40, 1 << 30
+		c := newNodes(t, 3)
+		var free [3]atomic.Int64
+		for i := range free {
+			free[i].Store(ample)
+			c.configs[i].Memory, c.configs[i].DiskReserve = 64<<30, testReserve
+			c.configs[i].FreeDisk = func() (int64, error) { return free[i].Load(), nil }
+			c.start(i)
+		}
+		c.awaitReady()
+		for _, n := range c.list {
+			setUnsaved(n, unsaved)
+		}
+		leader := c.list[c.awaitLeader()]
+		for i := range free {
+			for _, bytes := range []int64{unsaved, ample} {
+				free[i].Store(bytes)
+				time.Sleep(upFor)
+				if got, want := slices.Contains(leader.Status().Held, HeldForBodies), bytes != ample; got != want {
+					t.Errorf("with %d bytes free on n%d: sends wait %t, want %t", bytes, i+1, got, want)
+				}
 			}
+		}
+	})
+}
+
+func TestMergesLeaveSpaceForTheState(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const free = 1 << 30
+		config := bubbleConfig()
+		config.DiskReserve, config.FreeDisk = testReserve, func() (int64, error) { return free, nil }
+		n := start(t, config)
+		createQueue(t, n)
+		synctest.Wait()
+		var limit atomic.Int64
+		n.gauges.looking.Lock()
+		n.gauges.limitMerges = limit.Store
+		n.gauges.looking.Unlock()
+		n.gauges.look()
+		state := int64(n.machine.Usage().Sum().Memory)
+		if got, want := limit.Load(), (free-state)/4*3; state == 0 || got != want {
+			t.Errorf("with a state of %d bytes: got the limit %d, want %d", state, got, want)
 		}
 	})
 }

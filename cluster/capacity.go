@@ -11,7 +11,7 @@ import (
 
 // The serial stages that limit the throughput of a Raft group.
 const (
-	stageApply    = "apply"    // time spent applying entries
+	stageApply    = "apply"    // time spent applying entries while the node is ready, which excludes catching up
 	stageCommit   = "commit"   // time in which group commit is full; see groupCommitter.occupied
 	stageSnapshot = "snapshot" // time in which the leader throttles sends because a snapshot has not saved the bodies
 )
@@ -73,13 +73,17 @@ func (c *capacity) nearStages() map[string]int {
 // watchCapacity samples the stages until ctx is done.
 func (n *Node) watchCapacity(ctx context.Context) {
 	g := n.group
-	var throttled time.Duration
+	var total stageTimes
+	var applyBefore time.Duration
 	for ticks := time.Tick(capacityEvery); ctxtime.AwaitTick(ctx, ticks); {
 		if g.leading.Load() && g.admission.waitsForSnapshot() {
-			throttled += capacityEvery
+			total.snapshot += capacityEvery
 		}
-		n.capacity.observe(stageTimes{
-			apply: time.Duration(g.guarded.applyTime.Load()), commit: time.Duration(g.groupCommitter.occupied.Load()), snapshot: throttled,
-		})
+		apply := time.Duration(g.guarded.applyTime.Load())
+		if len(n.ownReasons()) == 0 {
+			total.apply += apply - applyBefore
+		}
+		applyBefore, total.commit = apply, time.Duration(g.groupCommitter.occupied.Load())
+		n.capacity.observe(total)
 	}
 }

@@ -133,3 +133,20 @@ func TestNodeReportsSlowSnapshotsAndBusyApply(t *testing.T) {
 		}
 	})
 }
+
+func TestApplyIsNotNearCapacityWhileANodeCatchesUp(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		i := c.follower()
+		n := c.list[i]
+		c.isolate(i)
+		c.await("an unready follower", time.Minute, func() bool { return !n.Status().Ready })
+		n.group.guarded.applyTime.Add(int64(8 * time.Minute))
+		time.Sleep(2 * capacityEvery)
+		c.heal()
+		c.awaitReady()
+		time.Sleep(2 * capacityEvery)
+		if got := n.Status().NearCapacity; len(got) > 0 {
+			t.Errorf("got %v, want no stage", got)
+		}
+	})
+}

@@ -57,7 +57,7 @@ type reading struct {
 	bodies  int64 // part of stored that is bodies
 	unsaved int64 // bytes of bodies in no snapshot
 	// room is the free space above diskFloor, less the unsaved bodies, which a snapshot writes before it can trim the log.
-	// It is negative if no more bodies may be added.
+	// It is negative if that snapshot would not fit above diskFloor.
 	room     int64
 	nearDisk bool
 	lowDisk  bool
@@ -84,7 +84,7 @@ func (g *gauges) look() {
 		r.free, r.broken = free, err != nil
 		r.lowDisk = r.broken || free < g.reserve
 		r.room = free - diskFloor(g.reserve) - r.unsaved
-		g.limitMerges((free - r.unsaved) / 4 * 3)
+		g.limitMerges((free - r.unsaved - int64(g.machine.Usage().Sum().Memory)) / 4 * 3)
 		log, bodies := g.stored()
 		r.stored, r.bodies = log+bodies, bodies
 		r.nearDisk = isDiskNear(r.stored, free, g.reserve)
@@ -131,10 +131,8 @@ func diskFloor(reserve int64) int64 { return reserve - min(reserve/2, maxAccepte
 // new work, so that one large fan-out cannot block all sends.
 func (g *gauges) shortage(r reading) shortage {
 	own := diskState{r.lowDisk, r.free, g.reserve}
-	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, room: g.room(r.room), unsaved: r.unsaved, bodyLimit: minPendingBodies}
-	if s.room >= 0 { // the reserve is not meant for a larger snapshot
-		s.bodyLimit = bodyLimit(g.memory, g.up())
-	}
+	s := shortage{disk: g.majority(own, diskState.isLow), memory: r.fullHeap, room: g.room(r.room), unsaved: r.unsaved}
+	s.bodyLimit = bodyLimit(g.memory, r.room, g.up())
 	s.acceptedPending = acceptedBodyLimit(g.memory, s.bodyLimit)
 	share := max(g.memory/acceptedMemoryShare, snapshotScarceBytes)
 	switch {

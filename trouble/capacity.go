@@ -13,7 +13,8 @@ var stageTexts = map[string]string{
 	"commit": "Group commit has been %d%% full over the last ten minutes. " +
 		"Lower the fsync latency of the voters and the round trip between them, or send smaller messages.",
 	"snapshot": "Sends have been throttled for %d%% of the last ten minutes, because snapshots did not save message bodies fast enough. " +
-		"Check the node's log for failed snapshots. Otherwise raise --memory on every member, which helps up to 8 GiB, or use faster disks.",
+		"Check the node's log for failed snapshots, and that every member has free disk space and runs this release. " +
+		"Otherwise raise --memory on every member, which helps between 768 MiB and 8 GiB, or use faster disks.",
 }
 
 // examineCapacity reports each stage of a node that is nearly saturated.

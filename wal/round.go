@@ -188,6 +188,7 @@ func gather(source *bodySegment, live *liveCursor) (span, error) {
 // endRun merges a run of adjacent segments. A single segment is kept unless it is sparse or repaired.
 func (r *round) endRun(run []span) error {
 	if len(run) == 1 && !run[0].sparse() && !run[0].repaired {
+		r.budget += run[0].bytes
 		r.keep(run)
 		return nil
 	}

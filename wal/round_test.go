@@ -41,6 +41,7 @@ func TestWhatIsMerged(t *testing.T) {
 		dead   [][2]uint64
 		add    int
 		merge  int64
+		small  int64
 		space  int64 // for LimitMerges
 		want   string
 		damage string // what to corrupt in the second segment: "index", or "index and frames"
@@ -55,6 +56,7 @@ func TestWhatIsMerged(t *testing.T) {
 		{name: "sparse, but no neighbours", dead: [][2]uint64{{1, 40}, {101, 140}, {201, 240}}, want: "[10 50 10 50 10]"},
 		{name: "more than may be merged", dead: [][2]uint64{{1, 40}, {51, 90}, {101, 140}, {151, 190}}, merge: 1700, want: "[20 50 50 50]"},
 		{name: "more than the disk has space for", dead: [][2]uint64{{51, 90}, {101, 140}}, space: 100, want: "[50 50 50 50 50]"},
+		{name: "sparse behind a small one that is kept", dead: [][2]uint64{{1, 30}, {101, 140}}, small: 2000, space: 2000, want: "[50 50 10 50 50]"},
 		{name: "new bodies", add: 20, want: "[50 50 50 50 50 20]"},
 		{name: "new bodies behind a small one", dead: [][2]uint64{{201, 240}}, add: 20, want: "[50 50 50 50 30]"},
 		{name: "damaged index", dead: [][2]uint64{{51, 90}, {101, 140}}, damage: "index", want: "[50 20 50 50]"},
@@ -66,6 +68,7 @@ func TestWhatIsMerged(t *testing.T) {
 			if tt.merge > 0 {
 				limits.merge = tt.merge
 			}
+			limits.small = max(limits.small, tt.small)
 			dir := t.TempDir()
 			n := openWith(t, dir, limits)
 			if tt.space > 0 {

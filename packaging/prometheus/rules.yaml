@@ -44,7 +44,7 @@ groups:
           runbook: docs/metrics.md#holdfastmemberdown
 
       - alert: HoldfastMemberLags
-        expr: max by (job, member) (holdfast_member_lag_entries and holdfast_member_up == 1) > 10000
+        expr: max by (job, member) (holdfast_member_lag_entries and holdfast_member_up == 1) > 10000 unless on (job, member) holdfast_standby_lag_seconds
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -76,9 +76,10 @@ groups:
           summary: "{{ $labels.instance }} is running out of {{ $labels.limit }}"
           runbook: docs/metrics.md#holdfastnearlimit
 
+      # The gauge covers the last ten minutes, so a shorter wait would not filter out a single pause.
       - alert: HoldfastNearCapacity
         expr: max by (job, stage) (holdfast_near_capacity) == 1
-        for: 5m
+        for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} is near its throughput limit in the stage {{ $labels.stage }}"

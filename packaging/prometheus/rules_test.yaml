@@ -61,6 +61,9 @@ tests:
       - *ready
       - {series: 'holdfast_member_lag_entries{job="holdfast",instance="n1",member="n2"}', values: 10001+0x20}
       - {series: 'holdfast_member_lag_entries{job="holdfast",instance="n1",member="n3"}', values: 10000+0x20}
+      - {series: 'holdfast_member_lag_entries{job="holdfast",instance="n1",member="s1"}', values: 10001+0x20}
+      - {series: 'holdfast_member_up{job="holdfast",instance="n1",member="s1"}', values: 1+0x20}
+      - {series: 'holdfast_standby_lag_seconds{job="holdfast",instance="n1",member="s1"}', values: 2+0x20}
       - {series: 'holdfast_member_up{job="holdfast",instance="n1",member="n2"}', values: 1+0x20}
       - {series: 'holdfast_member_up{job="holdfast",instance="n1",member="n3"}', values: 1+0x20}
     promql_expr_test:
@@ -109,8 +112,8 @@ tests:
       - {series: 'holdfast_near_capacity{job="holdfast",instance="n2",stage="apply"}', values: 1+0x20}
       - {series: 'holdfast_near_capacity{job="holdfast",instance="n1",stage="commit"}', values: 0+0x20}
     promql_expr_test:
-      - {expr: *fired, eval_time: 4m}
-      - {expr: *fired, eval_time: 5m, exp_samples: [{labels: '{alertname="HoldfastNearCapacity",severity="warning"}', value: 1}]}
+      - {expr: *fired, eval_time: 14m}
+      - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="HoldfastNearCapacity",severity="warning"}', value: 1}]}
 
   - name: HoldfastCertificateExpires
     interval: 1m
