@@ -21,6 +21,7 @@ import (
 type region struct {
 	name, publicURL string
 	prefix          string // of its node names
+	peerCA          string // directory of its peer certificates
 	firstHost       int    // last byte of its first node's address
 
 	root  sigv4.Credentials
@@ -37,8 +38,8 @@ type regions struct {
 func startRegions(t testing.TB, p *manual.Page) *regions {
 	t.Helper()
 	r := &regions{
-		main:     &region{name: "us-east-1", publicURL: "https://queues.example.com", prefix: "n", firstHost: 1},
-		bulk:     &region{name: "dc1-bulk-1", publicURL: "https://bulk.queues.example.com", prefix: "b", firstHost: 11},
+		main:     &region{name: "us-east-1", publicURL: "https://queues.example.com", prefix: "n", peerCA: "peer", firstHost: 1},
+		bulk:     &region{name: "dc1-bulk-1", publicURL: "https://bulk.queues.example.com", prefix: "b", peerCA: "bulk-peer", firstHost: 11},
 		balancer: p.Address("10.0.0.4:443"),
 		tls:      &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "queues.example.com"},
 	}
@@ -53,10 +54,16 @@ func startRegions(t testing.TB, p *manual.Page) *regions {
 	p.StandIn("systemctl", `[[ $* == "restart haproxy" ]]`)
 	p.StandIn("haproxy", fmt.Sprintf(`exec %q "$@"`, tool.Path(t, "haproxy")))
 
-	p.Shell(`holdfast cert ca
-holdfast cert node lb --host queues.example.com --host bulk.queues.example.com
-mkdir -p /etc/haproxy; cp ca.pem /etc/haproxy; cat lb.pem lb-key.pem > /etc/haproxy/lb-bundle.pem`)
-	r.tls.RootCAs.AppendCertsFromPEM([]byte(p.Shell("cat ca.pem")))
+	// What the production guide leaves behind.
+	p.Shell(`mkdir ~/holdfast-setup; cd ~/holdfast-setup
+for dir in peer tls; do
+  holdfast cert ca --dir $dir
+  for i in 1 2 3; do holdfast cert node n$i --dir $dir; done
+done
+holdfast cert node lb --dir tls --host queues.example.com`)
+	p.Run("bulk-peer")
+	p.Shell("mkdir -p /etc/haproxy; cp tls/ca.pem /etc/haproxy; cat tls/lb.pem tls/lb-key.pem > /etc/haproxy/lb-bundle.pem")
+	r.tls.RootCAs.AppendCertsFromPEM([]byte(p.Shell("cat tls/ca.pem")))
 	r.main.start(p)
 	r.bulk.start(p)
 
@@ -79,11 +86,10 @@ func (r *region) start(p *manual.Page) {
 	}
 	for i := range members {
 		name := fmt.Sprint(r.prefix, i+1)
-		p.Shell(fmt.Sprintf(`holdfast cert node %[1]s
-holdfast serve --node %[1]s --data %[1]s --listen 10.0.0.%[2]d:4566 --admin 10.0.0.%[2]d:4567 --cluster %[3]s \
-  --peer-ca ca.pem --peer-cert %[1]s.pem --peer-key %[1]s-key.pem --tls-cert %[1]s.pem --tls-key %[1]s-key.pem \
+		p.Shell(fmt.Sprintf(`holdfast serve --node %[1]s --data %[1]s --listen 10.0.0.%[2]d:4566 --admin 10.0.0.%[2]d:4567 --cluster %[3]s \
+  --peer-ca %[7]s/ca.pem --peer-cert %[7]s/%[1]s.pem --peer-key %[7]s/%[1]s-key.pem --tls-cert tls/%[1]s.pem --tls-key tls/%[1]s-key.pem \
   --region %[4]s --public-url %[5]s --trusted-proxy 10.0.0.4/32 --root-access-key %[6]s --root-secret-key-file %[4]s.secret`,
-			name, r.firstHost+i, strings.Join(members, ","), r.name, r.publicURL, r.root.ID))
+			name, r.firstHost+i, strings.Join(members, ","), r.name, r.publicURL, r.root.ID, r.peerCA))
 		r.nodes = append(r.nodes, p.Server(name))
 	}
 	for _, n := range r.nodes {
