@@ -40,6 +40,10 @@ bench-schedules: build
 bench-regions: build
 	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen/manual -run '^$$' -bench Regions -benchtime 1x
 
+## bench-standby: measure what a standby at a round trip of 80 ms adds to send latency, its lag, and the time of a failover
+bench-standby: build
+	HOLDFAST_BIN="$$PWD/bin/holdfast" $(GO) test ./jepsen -run '^$$' -bench StandbyCost -benchtime 1x
+
 ## bench-backlog: send BACKLOG messages (default 10 million), restart, and receive them
 BACKLOG ?= 10000000
 bench-backlog: build
@@ -50,4 +54,4 @@ SCALE ?= all
 bench-scale: build
 	bin/holdfast bench --scale '$(SCALE)' --duration 10s --json bench-scale.json $(ARGS)
 
-.PHONY: bench bench-bars bench-peers bench-cluster bench-mapping bench-alarms bench-schedules bench-regions bench-backlog bench-scale
+.PHONY: bench bench-bars bench-peers bench-cluster bench-mapping bench-alarms bench-schedules bench-regions bench-standby bench-backlog bench-scale

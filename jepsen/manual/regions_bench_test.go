@@ -31,22 +31,28 @@ func BenchmarkRegions(b *testing.B) {
 		testenv.Must(b, machine.AddProcess(n.PID()))
 		t.PIDs = append(t.PIDs, n.PID())
 	}
-	var one, two, quotaUsed, hostBusy []float64
-	run := func(steps []bench.Step) turn.Result {
+	var one, two, quotaOne, quotaTwo, hostBusy []float64
+	// run also returns the percentage of its quota that the busiest node of each region used.
+	run := func(steps []bench.Step) (result turn.Result, mainQuota, bulkQuota float64) {
 		result, err := t.Run(b.Context(), steps)
 		testenv.Must(b, err)
-		busiest := slices.Max(result.CPU).Seconds() / result.Elapsed.Seconds()
-		quotaUsed = append(quotaUsed, 100*busiest/(float64(*regionsQuota)/100))
-		return result
+		percent := result.Elapsed.Seconds() * float64(*regionsQuota) / 100 / 100
+		nodes := len(r.main.nodes)
+		return result, slices.Max(result.CPU[:nodes]).Seconds() / percent, slices.Max(result.CPU[nodes:]).Seconds() / percent
+	}
+	alone := func(steps []bench.Step) {
+		result, mainQuota, bulkQuota := run(steps)
+		one, quotaOne = append(one, result.Rate()), append(quotaOne, max(mainQuota, bulkQuota))
 	}
 	for b.Loop() {
 		for range 4 {
-			one = append(one, run(mainLoad).Rate())
+			alone(mainLoad)
 			for range 2 {
-				both := run(slices.Concat(mainLoad, bulkLoad))
+				both, mainQuota, bulkQuota := run(slices.Concat(mainLoad, bulkLoad))
 				two, hostBusy = append(two, both.Rate()), append(hostBusy, 100*both.Busy)
+				quotaTwo = append(quotaTwo, min(mainQuota, bulkQuota)) // the quota must bind in both regions
 			}
-			one = append(one, run(bulkLoad).Rate())
+			alone(bulkLoad)
 		}
 	}
 	median := turn.InterpolatedMedian
@@ -55,7 +61,8 @@ func BenchmarkRegions(b *testing.B) {
 	b.ReportMetric(median(one), "messages/s-one")
 	b.ReportMetric(median(two), "messages/s-two")
 	b.ReportMetric(median(two)/median(one), "two/one")
-	b.ReportMetric(median(quotaUsed), "%-of-quota")
+	b.ReportMetric(median(quotaOne), "%-of-quota-one")
+	b.ReportMetric(median(quotaTwo), "%-of-quota-two")
 	b.ReportMetric(median(hostBusy), "%-host-busy")
 }
 
