@@ -76,7 +76,7 @@ func (g *group) tailContradicts(other raftfsm.History) bool {
 // entry. It returns an error if the request must not reach Raft.
 func (g *group) vet(rpc *raft.RPC) error {
 	if g.stores.Identity().SupersededBy != "" { // a connection that was in its handshake can outlive noticeSuperseded
-		return errSuperseded
+		return ErrSuperseded
 	}
 	known := g.history()
 	// Only leaders of the current or a later term must have every committed entry. Raft rejects older leaders itself.

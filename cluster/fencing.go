@@ -16,7 +16,8 @@ import (
 // fenceCheckTimeout is how long a starting member waits for a standby that neither responds nor rejects the connection.
 const fenceCheckTimeout = 3 * time.Second
 
-var errSuperseded = errors.New("this node's cluster was superseded in a failover")
+// ErrSuperseded accompanies ErrNoLeader on a node that a failover has fenced.
+var ErrSuperseded = errors.New("this node's cluster was superseded in a failover")
 
 // supersedes reports whether this node's cluster has taken over from the one with that ID.
 func (n *Node) supersedes(cluster string) bool {
@@ -30,7 +31,7 @@ func (n *Node) noticeSuperseded(from, successor string) {
 		return
 	}
 	if err := n.stores.Amend(func(id *store.Identity) { id.Removed, id.SupersededBy = true, successor }); err != nil {
-		n.group.failed(err)
+		n.group.failed(fmt.Errorf("cluster %s has superseded this node's in a failover, so do not restart this node; record that: %w", successor, err))
 	}
 	notify(n.group.recheck)
 	n.tasks.Drain()
@@ -40,7 +41,14 @@ func (n *Node) noticeSuperseded(from, successor string) {
 // supersededReason returns the status message of a superseded node, with advice for the operator.
 func (n *Node) supersededReason() string {
 	return fmt.Sprintf("%s: send clients to cluster %s; to read the messages that it lacks, stop this node and run `holdfast export DIR` "+
-		"on this node's data directory (see docs/standby.md)", errSuperseded, n.stores.Identity().SupersededBy)
+		"on this node's data directory (see docs/standby.md)", ErrSuperseded, n.stores.Identity().SupersededBy)
+}
+
+// warnIfUnableToFence logs a warning if the members of a superseded cluster have no peer port to learn that from.
+func (n *Node) warnIfUnableToFence() {
+	if old := n.stores.Identity().Supersedes; len(old) > 0 && n.members.alone() {
+		n.config.Logger.Warn("this node has no peer port, so it cannot fence the old cluster: restart it with --cluster", "supersedes", old)
+	}
 }
 
 // checkFence tries each standby once, in case it has taken over while this node was down, and then lets the node serve.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -129,7 +131,7 @@ func (c *sites) expectFenced(successor string, nodes ...int) {
 	for _, i := range nodes {
 		n := c.list[i]
 		testenv.Contains(c.t, c.reasons(i), "superseded", successor, "holdfast export")
-		if _, err := n.Do(c.t.Context(), sqs.CreateQueue{Queue: queue}); !errors.Is(err, errSuperseded) || n.group.leading.Load() {
+		if _, err := n.Do(c.t.Context(), sqs.CreateQueue{Queue: queue}); !errors.Is(err, ErrSuperseded) || n.group.leading.Load() {
 			c.t.Errorf("%s: got %v, leading: %v", c.self(i).Name, err, n.group.leading.Load())
 		}
 		if status := fmt.Sprint(n.Status()); strings.Contains(status, strangerAdvice) {
@@ -362,5 +364,45 @@ func TestUnreachableStandbyDelaysAColdStartOnlyBriefly(t *testing.T) {
 		}
 		c.await("a leader", fenceCheckTimeout+time.Second, func() bool { return c.leader() >= 0 })
 		c.awaitReady()
+	})
+}
+
+func TestStandbyThatReachesNoVoterSuggestsAFailover(t *testing.T) {
+	atTwoSites(t, nil, func(t *testing.T, c *sites) {
+		c.kill(0)
+		c.kill(1)
+		time.Sleep(2 * leaderGrace)
+		if got := c.reasons(c.standby); strings.Contains(got, "fail over") {
+			t.Errorf("got %q while a voter is up", got)
+		}
+		c.kill(2)
+		for range 2 {
+			time.Sleep(2 * leaderGrace)
+			testenv.Contains(t, c.reasons(c.standby), "fail over")
+			progress, err := c.list[c.standby].ChangeMembers(t.Context(), MemberChange{Action: PromoteMember, Name: "n4"})
+			testenv.Contains(t, fmt.Sprint(progress, err), "fail over")
+			c.stop(c.standby)
+			c.start(c.standby)
+		}
+	})
+}
+
+func TestFailureToRecordTheFenceNamesTheFailover(t *testing.T) {
+	atTwoSites(t, nil, func(t *testing.T, c *sites) {
+		testenv.Must(t, os.MkdirAll(filepath.Join(c.configs[0].DataDir, store.IdentityFile+".tmp", "obstacle"), 0o700))
+		var failure error
+		c.list[0].group.failed = func(err error) { failure = err }
+		c.list[0].noticeSuperseded("n4", "next")
+		testenv.Contains(t, fmt.Sprint(failure), "cluster next", "do not restart")
+	})
+}
+
+func TestChangesThatDoNotSuitAStandbyNameTheRightOne(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *nodes) {
+		s := c.self(c.addStandby())
+		progress, err := c.list[0].ChangeMembers(t.Context(), MemberChange{Action: AddMember, Name: s.Name, Address: s.Address})
+		testenv.Contains(t, fmt.Sprint(progress, err), "holdfast member promote n4")
+		progress, err = c.list[0].ChangeMembers(t.Context(), MemberChange{Action: MoveMember, Name: s.Name, Address: "unreachable:1"})
+		testenv.Contains(t, fmt.Sprint(progress, err), "cannot be moved")
 	})
 }

@@ -152,6 +152,9 @@ func (n *Node) ChangeMembers(ctx context.Context, c MemberChange) (MemberProgres
 	if n.stores.Identity().SupersededBy != "" {
 		return MemberProgress{}, refuseChange(RefusedAlone, "%s", n.supersededReason())
 	}
+	if c.Action == PromoteMember && n.isStranded() {
+		return atStage(StageWaiting, "%s", failoverAdvice), nil
+	}
 	if progress, err := n.checkStandbyVersion(c); progress.Stage != "" || err != nil {
 		return progress, err
 	}

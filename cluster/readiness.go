@@ -159,6 +159,9 @@ func (n *Node) unready() []string {
 		reasons = append(reasons, reason)
 	}
 	reasons = append(reasons, n.strangers()...)
+	if n.isStranded() {
+		reasons = append(reasons, failoverAdvice)
+	}
 	if n.unreached.Load() {
 		reasons = append(reasons, fmt.Sprintf("the leader cannot reach this node at %s, its address in --cluster", n.members.self.Address))
 	}

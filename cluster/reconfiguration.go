@@ -85,7 +85,11 @@ func (r reconfiguration) admit(ctx context.Context, c MemberChange) (MemberProgr
 	case err != nil && !foreign:
 		return atStage(StageWaiting, "%s; check that the node is running with an empty data directory and that this is its peer port", notReachable(to, err)), nil
 	case same:
-		return r.progressOf(s), nil
+		progress := r.progressOf(s)
+		if c.Action == AddMember && !c.Standby && r.group.isStandby(s) {
+			progress.Detail += "; to make it a voter, run `holdfast member promote " + s.Name + "`"
+		}
+		return progress, nil
 	case node.Stage != stageEmpty:
 		return MemberProgress{}, refuseChange(RefusedNotEmpty,
 			"%s has the data of another cluster or of a removed member: start it with an empty data directory and with this cluster's members in --cluster", to)
@@ -172,14 +176,14 @@ func (r reconfiguration) move(ctx context.Context, s seat, to peer.Target) (Memb
 	node, err := r.bootstrapper.inquire(ctx, to)
 	own, _ := node.memberNamed(s.Name)
 	switch {
+	case r.group.isStandby(s) && s.Target != to:
+		return MemberProgress{}, refuseChange(RefusedConflict, "%s is a standby, which cannot be moved with its data: %s", s.Name, replaceAdvice(to))
 	case err != nil:
 		return atStage(StageWaiting, "%s; start the node at that address with its data directory", notReachable(to, err)), nil
 	case !s.is(node.RaftID):
 		return MemberProgress{}, refuseChange(RefusedConflict, "%s does not have that member's data directory: move the directory there, or %s", to, replaceAdvice(to))
 	case s.Target == to:
 		return r.progressOf(s), nil
-	case r.group.isStandby(s):
-		return MemberProgress{}, refuseChange(RefusedConflict, "%s is a standby, which cannot be moved with its data: %s", s.Name, replaceAdvice(to))
 	case own != to.String():
 		return MemberProgress{}, refuseChange(RefusedConflict, "the node's own --cluster lists it as %s: use that address, or restart the node with %s in --cluster", own, to)
 	}

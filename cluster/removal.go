@@ -70,7 +70,7 @@ func (g *group) isRemoved() bool { return g.stores.Identity().Removed }
 // whyRemoved returns the reason why isRemoved is true.
 func (g *group) whyRemoved() error {
 	if g.stores.Identity().SupersededBy != "" {
-		return errSuperseded
+		return ErrSuperseded
 	}
 	return errRemoved
 }

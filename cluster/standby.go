@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"holdfast.internal/internal/pure/standby"
 	"holdfast.internal/raftfsm"
@@ -16,6 +17,17 @@ func (g *group) isStandby(s seat) bool { return !s.votes && g.machine.Settings()
 func (n *Node) IsStandby() bool {
 	own, ok := n.members.roster().named(n.config.NodeName)
 	return ok && n.group.isStandby(own)
+}
+
+const failoverAdvice = "no voter responds: if the primary site is lost, fail over with `holdfast recover --supersede` (see docs/standby.md)"
+
+// isStranded reports whether this node is a non-voter that reaches no voter. After a restart, it may not know that it
+// is a standby until it has a leader.
+func (n *Node) isStranded() bool {
+	seats := n.members.roster()
+	own, ok := seats.named(n.config.NodeName)
+	return ok && !own.votes && !n.stores.Identity().Joining &&
+		!slices.ContainsFunc(seats.voters(), func(s seat) bool { return n.members.isUp(s.Name) || n.members.silent(s.Name) == nil })
 }
 
 // checkStandbyVersion stops a change that concerns a standby while a leader of an earlier release is possible, which

@@ -80,6 +80,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	for _, loop := range loops {
 		n.loops.Go(func() { loop(background) })
 	}
+	n.warnIfUnableToFence()
 	c.Logger.Info("node started", "node", c.NodeName, "raft_id", n.group.id,
 		"cluster_id", n.clusterID(), "applied", n.machine.AppliedIndex(), "pid", os.Getpid())
 	return n, nil

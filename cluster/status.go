@@ -28,7 +28,7 @@ type Status struct {
 	Reasons   []string // why the node is not ready
 	Held      []string // why this node is applying backpressure; a subset of HoldReasons
 	Near      []string // limits that this node is near or has reached; a subset of WarnedLimits
-	Role      string   // leader, follower, candidate, nonvoter, standby, removed
+	Role      string   // leader, follower, candidate, nonvoter, standby, removed, superseded
 	Leader    string   // name of the leader's node; empty if none is known
 	Term      uint64
 	Groups    []GroupStatus
@@ -45,6 +45,9 @@ type Status struct {
 	// NearCapacity maps each of the CapacityStages that is nearly saturated to the percentage of the last ten minutes for
 	// which it was busy or, for snapshots, throttled sends.
 	NearCapacity map[string]int
+
+	// Supersedes lists the IDs of the clusters that this node fences.
+	Supersedes []string
 
 	// MasterKeys lists the master keys held by this node and by each member that is up.
 	MasterKeys []MemberKeys
@@ -163,6 +166,7 @@ func (n *Node) Status() Status {
 	}
 	s.Ready, s.Reasons = n.Ready()
 	s.NearCapacity = n.capacity.nearStages()
+	s.Supersedes = n.stores.Identity().Supersedes
 	s.Members, s.MasterKeys = n.memberStatus(group, s.Time.WallOffset), n.memberKeys()
 	n.machine.View(func(v raftfsm.View) {
 		s.Totals, s.Topics = v.Queues().Totals(s.Time.Cluster), v.Topics().Totals()
@@ -256,6 +260,8 @@ func (g *group) status() GroupStatus {
 func (g *group) role() string {
 	own, _ := g.members.roster().named(nameOf(g.id))
 	switch state := g.raft.Load().State(); {
+	case g.stores.Identity().SupersededBy != "":
+		return "superseded"
 	case g.isRemoved():
 		return "removed"
 	case state == raft.Leader:

@@ -29,6 +29,7 @@ type Facts struct {
 	Members              int
 	Encryption           Encryption
 	MasterKeys           []MemberKeys
+	SecretsEncrypted     bool
 
 	Region       string
 	Partition    arns.Partition
@@ -42,6 +43,7 @@ type Facts struct {
 type Node struct {
 	Name                  string
 	Alone                 bool // the node is the cluster's only member
+	Stranded              bool // the node is a non-voter that reaches no voter
 	Ready                 bool
 	Reasons               []string // why the node is not ready
 	SendsHeld             []string // limits that the node has reached, which make it throttle sends

@@ -1,6 +1,7 @@
 package trouble
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,8 +23,10 @@ func (m MemberKeys) sharesNoKeyWith(other MemberKeys) bool {
 func (r *Report) examineMasterKeys() {
 	var differing []string
 	for _, m := range r.facts.MasterKeys {
-		if slices.ContainsFunc(r.facts.MasterKeys, m.sharesNoKeyWith) {
-			differing = append(differing, m.Name+" has "+strings.Join(m.Loaded, " and "))
+		if slices.ContainsFunc(r.facts.MasterKeys, func(other MemberKeys) bool {
+			return m.sharesNoKeyWith(other) || r.facts.SecretsEncrypted && (len(m.Loaded) == 0) != (len(other.Loaded) == 0)
+		}) {
+			differing = append(differing, m.Name+" has "+cmp.Or(strings.Join(m.Loaded, " and "), "none"))
 		}
 	}
 	if len(differing) == 0 {

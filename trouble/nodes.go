@@ -38,7 +38,7 @@ func (r *Report) examineNodes() {
 		for _, m := range n.Down {
 			if !down[m.Name] {
 				down[m.Name] = true
-				r.noteDownMember(n.Name, m)
+				r.noteDownMember(n, m)
 			}
 		}
 	}
@@ -140,15 +140,19 @@ func (r *Report) examineSigning() {
 	}
 }
 
-func (r *Report) noteDownMember(witness string, m DownMember) {
-	consequence := "Do not restart any other node until this one is back."
-	if m.Standby {
-		consequence = "It is a standby, so the quorum is not affected, but a failover would lose the writes that it misses."
+func (r *Report) noteDownMember(witness Node, m DownMember) {
+	advice := "If its data is lost, replace the node. "
+	switch {
+	case m.Standby:
+		advice += "It is a standby, so the quorum is not affected, but a failover would lose the writes that it misses."
+	case witness.Stranded:
+		advice = "If the primary site is lost, fail over: see docs/standby.md."
+	default:
+		advice += "Do not restart any other node until this one is back."
 	}
 	w := func(sh shell) (string, string) {
-		return fmt.Sprintf("The node is unreachable from %s: %s. Restart it with its data directory, or fix the network. "+
-			"If its data is lost, replace the node. %s",
-			witness, cmp.Or(m.Reason, "the cause is unknown"), consequence), sh.holdfast("member", "list")
+		return fmt.Sprintf("The node is unreachable from %s: %s. Restart it with its data directory, or fix the network. %s",
+			witness.Name, cmp.Or(m.Reason, "the cause is unknown"), advice), sh.holdfast("member", "list")
 	}
 	if m.Silence == 0 {
 		r.seen(memberDown, nodeSubject(m.Name), "", w)

@@ -24,3 +24,12 @@ func TestMembersWithoutACommonMasterKeyHaveAFinding(t *testing.T) {
 		}
 	}
 }
+
+func TestMemberWithoutAMasterKeyHasAFindingIfSecretsAreEncrypted(t *testing.T) {
+	p := newPort(t)
+	p.status.Secrets.SealedUnder = "a"
+	p.status.MasterKeys = []cluster.MemberKeys{{Name: "n1", Loaded: []string{"a"}}, {Name: "s1"}}
+	if got := p.want(200, "root", "GET /trouble"); !strings.Contains(got, "in common: n1 has a; s1 has none.") {
+		t.Errorf("got %s, want master-keys-differ", got)
+	}
+}

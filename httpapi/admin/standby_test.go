@@ -43,3 +43,16 @@ func TestOnlyTheLeaderExportsTheStandbyLag(t *testing.T) {
 		}
 	}
 }
+
+func TestFindingsOfAStandbyThatReachesNoVoterAdviseAFailover(t *testing.T) {
+	for _, up := range []bool{false, true} {
+		p := newPort(t)
+		p.status.Node, p.status.Ready = "s1", false
+		p.status.Members = []cluster.MemberStatus{
+			{Name: "n1", Suffrage: "voter"}, {Name: "n2", Suffrage: "voter", Up: up}, {Name: "s1", Suffrage: "nonvoter", Standby: true, Up: true},
+		}
+		if got := p.want(200, "root", "GET /cluster"); strings.Contains(got, "fail over") == up || strings.Contains(got, "Do not restart") != up {
+			t.Errorf("a voter is up: %v; got %s", up, got)
+		}
+	}
+}

@@ -23,7 +23,7 @@ type Status struct {
 	Reasons   []string `json:"reasons"`    // why the node is not ready
 	SendsHeld []string `json:"sends_held"` // why this node throttles sends and other writes that grow the state: disk, memory, bodies
 	NearLimit []string `json:"near_limit"` // resources that are running out on this node: disk, memory
-	Role      string   `json:"role"`       // leader, follower, candidate, nonvoter or removed
+	Role      string   `json:"role"`       // leader, follower, candidate, nonvoter, standby, removed or superseded
 	Leader    string   `json:"leader"`     // node name of the leader; empty if unknown
 	Term      uint64   `json:"term"`
 	Groups    []Group  `json:"groups"`
@@ -36,6 +36,8 @@ type Status struct {
 	Encrypted bool     `json:"encrypted"` // whether the data directory is encrypted
 
 	MemberKeys []MemberKeys `json:"member_keys,omitempty"` // master keys held by this node and by the members that are up
+
+	Supersedes []string `json:"supersedes,omitempty"` // IDs of the clusters that this node fences
 
 	// NearCapacity maps each nearly saturated stage (apply, commit, snapshot) to a percentage of the last ten minutes.
 	NearCapacity map[string]int `json:"near_capacity,omitempty"`
@@ -53,6 +55,9 @@ type Status struct {
 
 	LastUnsentSMSMS int64 `json:"last_unsent_sms_ms,omitempty"` // when this node last accepted a publish to a phone number
 }
+
+// IsSuperseded reports whether a failover has fenced the node.
+func (s *Status) IsSuperseded() bool { return s.Role == "superseded" }
 
 // Certificate describes a TLS certificate that connections to this node depend on.
 type Certificate struct {
@@ -198,6 +203,7 @@ func newStatus(s cluster.Status) Status {
 		Role:       s.Role,
 		Leader:     s.Leader,
 		Term:       s.Term,
+		Supersedes: s.Supersedes,
 		Groups:     each(s.Groups, newGroup),
 		Time: Time{
 			ClusterMS:    int64(s.Time.Cluster),

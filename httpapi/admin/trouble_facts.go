@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -53,6 +54,7 @@ func (s *server) troubleFacts(now sqs.Time) trouble.Facts {
 	facts.Nodes, facts.Members = []trouble.Node{status.Facts()}, len(status.Members)
 	facts.Encryption, facts.Identities = encryptionOf(status.Members), s.Node.Identities()
 	facts.MasterKeys = each(status.MemberKeys, func(m MemberKeys) trouble.MemberKeys { return trouble.MemberKeys(m) })
+	facts.SecretsEncrypted = status.Secrets.SealedUnder != ""
 	facts.Problems = append(facts.Problems, largeAccounts(s.Node)...)
 	facts.Nodes[0].PlainAdminPort = s.isUnencrypted()
 	return facts
@@ -86,6 +88,7 @@ func (s *Status) Facts() trouble.Node {
 		Name: s.Node, Alone: len(s.Members) == 1, Ready: s.Ready, Reasons: s.Reasons, SendsHeld: s.SendsHeld, DiskFree: s.Disk.FreeBytes, DiskReserve: s.Disk.ReserveBytes,
 		ResourceErrors: s.ResourceErrors, LastUnsentSMS: sqs.Time(s.LastUnsentSMSMS), DamagedFiles: s.Disk.DamagedFiles, Damage: s.Disk.Damage,
 		NearCapacity: s.NearCapacity,
+		Stranded:     s.isStranded(),
 	}
 	if b := s.Backup; b != nil {
 		waited := s.UptimeMS
@@ -97,7 +100,7 @@ func (s *Status) Facts() trouble.Node {
 		}
 	}
 	for _, m := range s.Members {
-		if s.Role == "removed" {
+		if s.Role == "removed" || s.IsSuperseded() {
 			break // the node has stopped pinging, and must not advise replacing the standby that superseded it
 		}
 		if m.SigningPercent > 0 {
@@ -125,4 +128,12 @@ func (s *Status) Facts() trouble.Node {
 		}
 	}
 	return n
+}
+
+// isStranded reports whether only non-voters are up, as seen from this node.
+func (s *Status) isStranded() bool {
+	isUp := func(suffrage string) bool {
+		return slices.ContainsFunc(s.Members, func(m Member) bool { return m.Up && m.Suffrage == suffrage })
+	}
+	return isUp("nonvoter") && !isUp("voter")
 }

@@ -50,7 +50,7 @@ type grammar struct {
 	Drain      clustercmd.DrainCommand    `cmd:"" help:"Stop a node gracefully, provided that the cluster keeps its quorum."`
 	Snapshot   datacmd.SnapshotCommand    `cmd:"" help:"Save, verify or restore a backup."`
 	Cert       clustercmd.CertCommand     `cmd:"" help:"Create and renew the mTLS certificates that nodes use to authenticate each other."`
-	Recover    datacmd.RecoverCommand     `cmd:"" help:"Force a new single-node cluster from surviving data after permanent quorum loss."`
+	Recover    datacmd.RecoverCommand     `cmd:"" help:"Force a new single-node cluster from surviving data after permanent quorum loss, or fail over to a standby."`
 	WAL        datacmd.WALCommand         `cmd:"" name:"wal" help:"Verify or print the write-ahead log in a data directory."`
 	Export     datacmd.ExportCommand      `cmd:"" help:"Export queues, messages and topics as JSON lines."`
 	Import     datacmd.ImportCommand      `cmd:"" help:"Import an export file into a broker."`

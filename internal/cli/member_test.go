@@ -39,7 +39,7 @@ func TestMemberAndDrainCommands(t *testing.T) {
 		{"member list", threeMembers, "", nil, 0, "n1 n1/a a:1 leader 0 v1 yes up n2 n2/b b:1 voter 0 - - down: refused n3 n3/c c:1 nonvoter 7 v1 no up"},
 		{"member list --json", threeMembers, "", nil, 0, `[{"name":"n1",`},
 		{"status", threeMembers, "", nil, 0, "n3 (nonvoter) 7 entries behind"},
-		{"member list", laggingStandby, "", nil, 0, "s1 s1/d d:1 standby 7 (1.5s)"},
+		{"member list", laggingStandby, "", nil, 0, "s1 s1/d d:1 standby 7 (lag 1.5s)"},
 		{"status", laggingStandby, "", nil, 0, "s1 (standby, lag 1.5s) 7 entries behind"},
 		{
 			"member add n4=d:1", threeMembers, add,

@@ -2,8 +2,10 @@ package manual_test
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/jepsen/manual"
@@ -30,6 +32,7 @@ func TestStandbyPage(t *testing.T) {
 	primary[0].AwaitReady()
 	recoveryGet(t, primary[0].API+"/?Action=CreateQueue&QueueName=q")
 	send(primary[0], "replicated")
+	time.Sleep(time.Second) // recover prints whole seconds
 	p.Await("the state version of standbys", func() bool { // the cluster may have bootstrapped at an older one
 		said, _ := p.Try("holdfast member promote s1")
 		return !strings.Contains(said, "state version")
@@ -50,34 +53,67 @@ func TestStandbyPage(t *testing.T) {
 	if strings.Contains(said, "removed") || strings.Contains(said, "single node") || strings.Contains(said, "Without --supersede") {
 		t.Errorf("got advice that does not apply to a failover:\n%s", said)
 	}
+	p.Replace("2030-01-31T12:00:00Z", regexp.MustCompile(`acknowledged after (\S+Z)`).FindStringSubmatch(said)[1])
 	testenv.Contains(t, p.Shell("holdfast recover --supersede /srv/s1"), "already recovered")
+	p.Shell("holdfast serve --node s1 --data /srv/forgotten")
+	p.Server("s1").Stop()
+	testenv.Contains(t, p.Server("s1").Output(), "cannot fence")
 	standby.Start()
 	send(standby, "after-the-failover")
+	testenv.Contains(t, p.Shell("holdfast status --admin 10.1.0.1:4567"), "supersedes")
 
 	for _, s := range primary {
 		s.Start()
 	}
 	for _, s := range primary {
-		p.Await("the fence", func() bool { return strings.Contains(recoveryGet(t, s.Admin+"/status"), "holdfast export") })
-		if said, _ := p.Try("holdfast doctor --admin " + s.Admin); !strings.Contains(said, "superseded") || strings.Contains(said, "member-down") {
-			t.Errorf("want a diagnosis that blames no other node, got:\n%s", said)
-		}
+		standbyExpectFenced(t, p, s)
 		s.Stop()
 	}
-	testenv.Contains(t, p.Run("export")+p.Shell("cat old.jsonl"), "within-the-lag")
+	p.Run("import")
 	testenv.Contains(t, p.Shell("holdfast recover --dry-run /srv/n1"), "which has superseded this one", "can be recovered")
 
-	p.Run("snapshot save")
-	if said, code := p.Try("holdfast recover --supersede /srv/drill"); code != 1 || !strings.Contains(said, "no old cluster to supersede") {
-		t.Errorf("superseding from a restored backup: got exit code %d: %s", code, said)
-	}
+	standbyRehearse(t, p)
 
-	// The page's move, in the opposite direction.
+	// The page's move, in the opposite direction and with one node at each site.
 	back := standbyServe(p, 1, "/srv/n1-new", "n1=10.0.0.1:4568,s1=10.1.0.1:4568")
 	p.Shell("export HOLDFAST_ADMIN=10.1.0.1:4567; holdfast member add n1=10.0.0.1:4568 --standby")
-	p.Shell(strings.NewReplacer("s1", "n1", "n1", "s1").Replace(p.Take("member promote")))
+	reverse := strings.NewReplacer("s1 s2 s3", "n1", "n1 n2 n3", "s1", "10.1.0.1", "10.0.0.1")
+	p.Shell(reverse.Replace(p.Take("member promote")))
+	p.Shell(reverse.Replace(p.Take("member remove")))
 	standby.Stop()
 	send(back, "after-the-failback")
 	received := recoveryGet(t, back.API+"/000000000000/q?Action=ReceiveMessage&MaxNumberOfMessages=10")
-	testenv.Contains(t, received, "replicated", "after-the-failover", "after-the-failback")
+	for _, body := range []string{"replicated", "within-the-lag", "after-the-failover", "after-the-failback"} {
+		if strings.Count(received, body) != 1 {
+			t.Errorf("want %s once in %s", body, received)
+		}
+	}
+	if said := p.Shell("holdfast recover /srv/s1"); strings.Contains(said, "stop serving") {
+		t.Errorf("a plain recovery must not promise the fence of an earlier failover:\n%s", said)
+	}
+}
+
+// standbyExpectFenced waits until a node is fenced, and checks what it tells operators and clients.
+func standbyExpectFenced(t *testing.T, p *manual.Page, s *manual.Server) {
+	t.Helper()
+	p.Await("the fence", func() bool { return strings.Contains(recoveryGet(t, s.Admin+"/status"), `"role":"superseded"`) })
+	for _, command := range []string{"doctor", "status", "member list"} {
+		said, _ := p.Try("holdfast " + command + " --admin " + s.Admin)
+		if !strings.Contains(said, "superseded") || strings.Contains(said, "down") || strings.Contains(said, "0 visible") {
+			t.Errorf("%s: want a diagnosis that suggests no other fault, got:\n%s", command, said)
+		}
+	}
+	said, _ := p.Try("curl -s '" + s.API + "/?Action=CreateQueue&QueueName=late'")
+	testenv.Contains(t, said, "superseded")
+}
+
+func standbyRehearse(t *testing.T, p *manual.Page) {
+	t.Helper()
+	p.Run("snapshot save")
+	drill := p.Server("n1")
+	testenv.Contains(t, recoveryGet(t, drill.API+"/?Action=GetQueueUrl&QueueName=q"), drill.API)
+	drill.Stop()
+	if said, code := p.Try("holdfast recover --supersede /srv/drill"); code != 1 || !strings.Contains(said, "no old cluster to supersede") {
+		t.Errorf("superseding from a restored backup: got exit code %d: %s", code, said)
+	}
 }

@@ -58,7 +58,7 @@ func (c *memberList) Run(out *cmdutil.Console) error {
 		}
 		behind := fmt.Sprint(m.LagEntries)
 		if m.Standby {
-			behind += fmt.Sprintf(" (%v)", standbyLag(m))
+			behind += fmt.Sprintf(" (lag %v)", standbyLag(m))
 		}
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.Name, m.ID, m.Peer, role, behind, cmp.Or(m.Version, "-"), encrypted, state)
 	}
@@ -76,6 +76,9 @@ func askMember(out *cmdutil.Console, address string) (status admin.Status, err e
 		status = admin.Status{}
 		if err := adminclient.CallNode(request, adminclient.ReadTimeout, &status); err != nil {
 			return err
+		}
+		if status.IsSuperseded() {
+			return fmt.Errorf("%s: %s", status.Node, strings.Join(status.Reasons, "; "))
 		}
 		if len(status.Members) == 0 || status.Role == "removed" {
 			return fmt.Errorf("%s at %s is not a member of a cluster: set --admin to the admin port of a member", status.Node, request.URL.Host)

@@ -163,6 +163,7 @@ var statusRows = []struct {
 }{
 	{"version", func(s *admin.Status) string { return s.Version }},
 	{"cluster", func(s *admin.Status) string { return cmp.Or(s.ClusterID, "none yet") }},
+	{"supersedes", func(s *admin.Status) string { return strings.Join(s.Supersedes, ", ") }},
 	{"uptime", func(s *admin.Status) string {
 		return (time.Duration(s.UptimeMS) * time.Millisecond).Round(time.Second).String()
 	}},
@@ -240,6 +241,9 @@ var statusRows = []struct {
 		return strings.Join(words, ", ")
 	}},
 }
+
+// staleIfSuperseded lists the rows that would mislead on a fenced node, which neither pings nor applies its log.
+var staleIfSuperseded = []string{"members", "queues", "messages", "topics", "pending deliveries"}
 
 // holdTexts describes each backpressure reason that a node can report in sends_held.
 var holdTexts = map[string]string{
@@ -393,6 +397,9 @@ func writeStatusRows(w io.Writer, nodes []NodeStatus) error {
 				continue
 			}
 			cell := row.of(node.Status)
+			if node.Status.IsSuperseded() && slices.Contains(staleIfSuperseded, row.name) {
+				cell = ""
+			}
 			cells, blank = append(cells, cell), blank && cell == ""
 		}
 		if !blank {

@@ -129,7 +129,7 @@ func (c *ExportCommand) fromDir(ctx context.Context, w io.Writer) error {
 	}
 	err = dir.ReadState(ctx, func(v raftfsm.View, loss error) error { return export.Write(w, v, v.Now(), loss) })
 	if errors.Is(err, wal.ErrLocked) {
-		return fmt.Errorf("a running node is using %s; stop the node, or export from it with --admin", c.Dir)
+		return fmt.Errorf("a running node is using %s; stop the node, or export from it with --admin unless it was superseded", c.Dir)
 	}
 	return err
 }

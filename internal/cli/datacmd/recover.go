@@ -45,7 +45,8 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 		report.Outcome = recoverRefused
 		refusal = fmt.Errorf("%w; nothing was changed", refusal)
 	case !recovery.Needed(chosen):
-		report.Outcome, report.Supersedes = recoverNeedless, chosen.Identity.Supersedes
+		report.Outcome = recoverNeedless
+		report.noteFence(chosen.Identity)
 		if c.Supersede && len(chosen.Identity.Unfenced) > 0 {
 			report.Outcome = recoverPossible
 		}
@@ -89,7 +90,7 @@ func (c *RecoverCommand) recover(out *cmdutil.Console, dir store.SurveyedDir, ke
 		made.Identity, err = store.Supersede(dir.Dir, keys)
 	}
 	report.Outcome, report.ClusterID, report.needs = recoverDone, made.Identity.ClusterID, made.Needs
-	report.Supersedes = made.Identity.Supersedes
+	report.noteFence(made.Identity)
 	return err
 }
 

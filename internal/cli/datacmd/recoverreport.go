@@ -31,6 +31,11 @@ type recoverReport struct {
 
 	needs    store.StartNeeds // keys needed to start a node on the chosen directory
 	unfenced bool             // the chosen directory is probably a standby's, and --supersede is not set
+	failover bool             // the directory's latest recovery superseded its old cluster
+}
+
+func (r *recoverReport) noteFence(id store.Identity) {
+	r.Supersedes, r.failover = id.Supersedes, len(id.Supersedes) > 0 && len(id.Unfenced) == 0
 }
 
 // shownDir is the JSON form of a store.SurveyedDir. It describes the directory before recovery.
@@ -118,15 +123,18 @@ func (r *recoverReport) conclusion() string {
 	f := r.Dirs[0]
 	serve := startCommand(f.Node, f.Dir, r.needs)
 	start := "Start it with its usual flags, or as a single node:\n" + serve
-	if len(r.Supersedes) > 0 { // a single node has no peer port, so it would fence nothing
+	if r.failover { // a single node has no peer port, so it would fence nothing
 		start = fmt.Sprintf("Start it with its usual flags, including --cluster: the members of cluster %s stop serving only once they reach its peer port.\n",
 			strings.Join(r.Supersedes, " and "))
+		if r.needs.MasterKey != "" {
+			start += fmt.Sprintf("Secrets are encrypted with master key %s, so it needs --master-key-file.\n", r.needs.MasterKey)
+		}
 	}
 	switch r.Outcome {
 	case recoverPossible:
 		return fmt.Sprintf("%q can be recovered. Nothing was changed.\n", f.Dir)
 	case recoverNeedless:
-		if len(r.Supersedes) > 0 {
+		if r.failover {
 			return fmt.Sprintf("%q is already recovered. Nothing was changed. %s", f.Dir, start)
 		}
 		return fmt.Sprintf("%q is already a single-node cluster. Nothing was changed. Start it with:\n%s", f.Dir, serve)

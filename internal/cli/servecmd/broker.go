@@ -151,7 +151,7 @@ func (b *broker) start(ctx context.Context, f *serveFlags) error {
 	}
 	metrics := admin.NewMetrics()
 	api := f.apiConfig(b.log, metrics, b.audit)
-	api.IsVoter = func() bool { return b.node.IsVoter() || b.node.IsStandby() }
+	api.IsVoter = func() bool { return b.node.IsVoter() || b.node.IsStandby() } // a standby would otherwise stall a rollout forever
 	if b.resources != nil {
 		api.Resources = b.resources.health
 	}

@@ -126,6 +126,8 @@ func conditionOf(err error) (conditionError, bool) {
 	switch {
 	case errors.Is(err, cluster.ErrNoLeader) && errors.Is(err, raftfsm.ErrNotInForce):
 		return conditionError{Unavailable, awsclient.OlderState}, true
+	case errors.Is(err, cluster.ErrSuperseded):
+		return conditionError{Unavailable, "This cluster was superseded in a failover, so the request was not applied. Send it to the new cluster."}, true
 	case errors.Is(err, cluster.ErrNoLeader):
 		return conditionError{condition: Unavailable}, true
 	case errors.Is(err, cluster.ErrOverloaded):
