@@ -149,8 +149,8 @@ func (w *simWorld) completeChange(r *rand.Rand, action MemberAction, m *simMembe
 		}) {
 			continue
 		}
-		// A removed standby cannot tell whether the leader has also taken its name off the list.
-		if err == nil && progress.Stage == StageDone && (action != RemoveMember || !m.standby || p.simMember != m) {
+		if err == nil && progress.Stage == StageDone {
+			w.locked(func() { m.removedItself = action == RemoveMember && p.simMember == m })
 			break
 		}
 		if *simDebug {

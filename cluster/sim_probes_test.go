@@ -319,7 +319,8 @@ func (s *simProbes) useNode(n *Node, relayed bool) error {
 		}
 	}
 	// The first poll is ahead in the long-poll queue, but its client disconnects before the message arrives.
-	step := 150*time.Millisecond + 2*s.w.plan.distance
+	toLeader, toMajority := s.w.roundTrips(n, relayed)
+	step := 150*time.Millisecond + toLeader
 	abandoned, send := simPoll(queue, time.Minute), c.sendTo(queue, c.random.IntN(2) == 0)
 	abandoned.Alive = simAliveFor(step)
 	var others sync.WaitGroup
@@ -330,7 +331,11 @@ func (s *simProbes) useNode(n *Node, relayed bool) error {
 		time.Sleep(step)
 		newClient().do(send)
 	})
-	wait := time.Second + 8*s.w.plan.distance
+	// The delivery takes four round trips to the leader: the send's request with the poll's response, the turn of each
+	// poll, and the fetch of a large body. The send and the receive each take a commit of up to two round trips, because
+	// an entry waits for a response while raftguard.MaxRPCsInFlight requests are open.
+	delivery := 700*time.Millisecond + 4*toLeader + 2*2*toMajority
+	wait := step + delivery + step // the last step tells a poll that was woken from one whose wait time ended
 	poll := simPoll(queue, wait)
 	poll.Command.VisibilityTimeout = 2 * wait
 	for _, want := range []struct {

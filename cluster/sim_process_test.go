@@ -24,6 +24,8 @@ type simMember struct {
 	distant bool // the host is at the second site
 	standby bool // the operator added the member as a standby, and has not asked for its promotion
 
+	removedItself bool // the member itself told the operator that its removal was done
+
 	lowDisk atomic.Int32 // number of active faults that keep free disk space below the reserve
 
 	disk      *simDisk

@@ -39,10 +39,29 @@ func (w *simWorld) standbys() []*simMember {
 	return slices.DeleteFunc(w.activeMembers(), func(m *simMember) bool { return !m.standby || m.removed })
 }
 
+// roundTrips returns the most that the distance between the sites adds to a round trip from n to the leader, and from
+// the leader to a majority. A distant standby adds nothing to the requests of other members, unless it relays them.
+func (w *simWorld) roundTrips(n *Node, relayed bool) (toLeader, toMajority time.Duration) {
+	roundTrip := 2 * w.plan.distance
+	w.locked(func() {
+		if slices.ContainsFunc(w.voters(), func(m *simMember) bool { return m.distant }) {
+			toLeader, toMajority = roundTrip, roundTrip
+		}
+		switch {
+		case relayed: // the relay may be at the other site than both
+			toLeader = 2 * roundTrip
+		case w.memberNamed(n.config.NodeName).distant:
+			toLeader = roundTrip
+		}
+	})
+	return toLeader, toMajority
+}
+
 // startStandbys adds the first standby before the faults begin, so that they always hit one, and the second during them.
 func (w *simWorld) startStandbys() {
 	r := w.random("first standbys")
 	if w.plan.standbys > 0 {
+		go w.watchStandbyLag()
 		hung := time.AfterFunc(simLivenessLimit, func() { w.failf("liveness: adding a standby took more than %v", simLivenessLimit) })
 		w.addStandby(r)
 		hung.Stop()
@@ -202,18 +221,35 @@ func (r *simRaft) checkFollows(p *simProcess) {
 }
 
 // checkStandbys checks that the cluster has the standbys that the operator asked for. All members must have converged.
+//
+// A standby that removed itself may stay listed, because it cannot retry the command that takes its name off the list.
+// That is harmless: isStandby holds only for members, and adding a member sets the role of its name.
 func (w *simWorld) checkStandbys() {
-	var want standby.Names
+	var want, leftovers []string
 	w.locked(func() {
 		for _, m := range w.standbys() {
-			want = standby.Change{Name: m.name, Listed: true}.ApplyTo(want)
+			want = append(want, m.name)
+		}
+		for _, m := range w.members {
+			if m.standby && m.removedItself {
+				leftovers = append(leftovers, m.name)
+			}
 		}
 	})
+	slices.Sort(want)
 	for _, p := range w.running() {
-		if got, is := p.node.Settings().Standbys, p.node.IsStandby(); got != want || is != want.Has(p.name) {
-			w.failf("standby-list: %s lists the standbys %q, want %q; it is a standby: %t", p.name, got, want, is)
+		got, is := p.node.members.roster().where(p.node.group.isStandby).names(), p.node.IsStandby()
+		if slices.Sort(got); !slices.Equal(got, want) || is != slices.Contains(want, p.name) {
+			w.failf("standby-list: %s has the standbys %q, want %q; it is a standby: %t", p.name, got, want, is)
 		}
-		if want.Has(p.name) {
+		for _, name := range p.node.Settings().Standbys.All() {
+			if slices.Contains(leftovers, name) {
+				w.reach("standby still listed after it removed itself")
+			} else if !slices.Contains(want, name) {
+				w.failf("standby-list: %s lists %s, which is not a standby and did not remove itself", p.name, name)
+			}
+		}
+		if is {
 			w.reach("standby converged")
 		}
 	}
