@@ -225,7 +225,7 @@ func TestAcceptedWorkCannotOutrunTheDiskReading(t *testing.T) {
 	pending := int64(1000)
 	a := &admission{pending: func() int64 { return pending }}
 	a.observe(shortage{acceptedPending: 1 << 20, room: 100, unsaved: pending})
-	if !a.reserveAccepted(30) || !a.reserveAccepted(30) || a.reserveAccepted(30) {
+	if !a.reserveAccepted(20) || !a.reserveAccepted(40) || a.reserveAccepted(30) {
 		t.Error("want room for two commands in flight")
 	}
 	pending += 60

@@ -263,7 +263,7 @@ func (c *sites) awaitQueued(want int) {
 }
 
 func TestRunningMembersPassTheFenceOn(t *testing.T) {
-	atTwoSites(t, nil, func(t *testing.T, c *sites) {
+	atTwoSites(t, nil, func(_ *testing.T, c *sites) {
 		second := c.newcomer()
 		c.startEmpty(second)
 		c.finishAddingStandby(second)
@@ -353,7 +353,7 @@ func TestPlainRecoveryAndRestoreFenceNothing(t *testing.T) {
 }
 
 func TestUnreachableStandbyDelaysAColdStartOnlyBriefly(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *nodes) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
 		standby := c.addStandby()
 		c.isolate(standby)
 		for i := range c.list {

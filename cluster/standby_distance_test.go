@@ -80,7 +80,7 @@ func copyDelayed(ctx context.Context, to, from net.Conn) {
 		}
 	}
 	_, _ = to.Close(), from.Close()
-	for range chunks { //nolint:revive // unblocks the reader
+	for range chunks { // unblocks the reader
 	}
 }
 

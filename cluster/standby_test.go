@@ -63,7 +63,7 @@ func (c *nodes) expectListed(want standby.Names) {
 }
 
 func TestStandbyNeverVotes(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *nodes) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
 		s := c.addStandby()
 		for round := range 20 {
 			if round == 10 {

@@ -32,7 +32,7 @@ func TestStandbyPage(t *testing.T) {
 	primary[0].AwaitReady()
 	recoveryGet(t, primary[0].API+"/?Action=CreateQueue&QueueName=q")
 	send(primary[0], "replicated")
-	time.Sleep(time.Second) // recover prints whole seconds
+	time.Sleep(time.Second)                                // recover prints whole seconds
 	p.Await("the state version of standbys", func() bool { // the cluster may have bootstrapped at an older one
 		said, _ := p.Try("holdfast member promote s1")
 		return !strings.Contains(said, "state version")
