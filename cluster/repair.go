@@ -18,7 +18,8 @@ import (
 // Damage to any file of the snapshot or its segments is repaired the same way, however it was detected: the node takes
 // a new snapshot. That writes the state from memory, and rebuilds damaged segments from their readable parts and from
 // other members' copies. Until then the damage is reported to operators, and a leader with read errors or damage
-// outside the bodies steps down. Damage to the log makes the process exit instead (see watchdog).
+// outside the bodies steps down. Damage that the scrub finds in the log is deleted once the new snapshot covers it, but
+// if Raft reads a damaged entry first, the process exits (see watchdog).
 const (
 	// repairCheck is how often a node checks for damage, and also the initial pause after a failed repair.
 	repairCheck = time.Second
@@ -111,12 +112,17 @@ func (n *Node) repair(ctx context.Context) error {
 	if damage.Blocking {
 		n.stores.Integrity.CheckIndexes() // find all damaged indexes first, so that the new snapshot can be sent
 	}
-	if helps := n.prepareRepair(ctx); !helps && !damage.State || ctx.Err() != nil {
+	if helps := n.prepareRepair(ctx); !helps && !damage.State && !damage.Log || ctx.Err() != nil {
 		return errNoCopy
 	}
 	err := n.snapshotNow()
 	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
-		return n.group.rewriteSnapshot()
+		err = n.group.rewriteSnapshot()
+	}
+	if damage.Log { // even without a new snapshot, since the previous one may cover the damage
+		if logErr := n.stores.Integrity.RepairLog(); logErr != nil {
+			return errors.Join(err, logErr)
+		}
 	}
 	return err
 }

@@ -19,7 +19,7 @@ const (
 	scrubPause = time.Second / 128
 )
 
-// scrub verifies the snapshot and the segments once in each Config.ScrubInterval, until ctx is done.
+// scrub verifies the log, the snapshot and the segments once in each Config.ScrubInterval, until ctx is done.
 // repairDamage deals with what it finds.
 func (n *Node) scrub(ctx context.Context) {
 	interval, log := n.config.ScrubInterval, n.config.Logger

@@ -8,12 +8,13 @@ import (
 	"syscall"
 )
 
-// Damage describes the corruption that reads and Scrub have found in the newest snapshot and its segments. It is
+// Damage describes the corruption that reads and Scrub have found in the log, the snapshot and its segments. It is
 // cleared when a later snapshot replaces the files, and is not remembered across restarts.
 type Damage struct {
 	Files    int    // number of damaged files
 	Example  string // error text for one of the damaged files
 	State    bool   // the state, metadata or manifest is damaged; any new snapshot replaces these
+	Log      bool   // the log is damaged; Log.Repair removes the entries once a snapshot covers them
 	Blocking bool   // a read error or damage outside the bodies may prevent sending the snapshot to a peer
 	Bytes    int64  // approximate size of the damaged segments that one snapshot rewrites
 }

@@ -39,4 +39,5 @@ type segment struct {
 	name  string // file name within the log directory
 	first uint64 // index of its first record
 	size  int64  // bytes
+	skip  int    // offset of the record first; only skipCovered sets it
 }

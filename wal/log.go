@@ -66,6 +66,8 @@ type LogOptions struct {
 	// Committed is an index that the log is known to have reached durably. If the log ends before it, OpenLog returns
 	// ErrCommitted and truncates nothing, even if the tail looks torn.
 	Committed uint64
+	// Covered lets OpenLog delete the front of the log to remove damage to these entries. Default: none.
+	Covered Covered
 	// Fatal is called once, with the first error from a write, sync, truncation or disk read, including ErrCorrupt. The
 	// log then rejects further operations, so the process must exit. Fatal runs on the goroutine that hit the error,
 	// before the failed call returns, with no lock held.
@@ -158,7 +160,8 @@ type Log struct {
 	bytes   atomic.Int64
 	oldest  atomic.Uint64
 	written atomic.Uint64
-	raised  atomic.Bool // Fatal was called
+	raised  atomic.Bool           // Fatal was called
+	damage  atomic.Pointer[error] // found by Scrub
 
 	storing, syncing, deleting stopwatch // for StoreLogs, StartStore's sync and DeleteRange; read by Busy
 
@@ -183,13 +186,13 @@ type Log struct {
 func OpenLog(dir string, o LogOptions) (*Log, error) {
 	o = o.withDefaults()
 	l := &Log{dir: dir, options: o, opened: o.Now(), ring: newRing(o.RingBytes), cipher: newEntryCipher(o.Key)}
-	if err := l.open(); err != nil {
+	if err := l.open(o.Covered); err != nil {
 		return nil, fmt.Errorf("open raft log: %w", err)
 	}
 	return l, nil
 }
 
-func (l *Log) open() error {
+func (l *Log) open(c Covered) error {
 	f, format := l.options.files, logFormatFor(l.options.Key)
 	if err := checkKeyBeforeReset(l.dir, l.options.Key); err != nil {
 		return err
@@ -214,6 +217,16 @@ func (l *Log) open() error {
 		return err
 	}
 	found, err := layout.scan(l.cipher.decrypt)
+	if c.index > 0 && (err != nil || found.torn != nil && found.last < c.index) {
+		rest, err := l.afterDamage(c, l.options.Committed)
+		if err != nil {
+			return err
+		}
+		if err := l.cutFront(rest); err != nil {
+			return err
+		}
+		return l.open(Covered{})
+	}
 	if err != nil {
 		return err
 	}
@@ -230,14 +243,19 @@ func (l *Log) open() error {
 			return err
 		}
 	}
-	l.engine, err = l.options.engine(l.dir, layout.segments, found.last, l.options.SegmentSize, f)
+	e, err := l.options.engine(l.dir, layout.segments, found.last, l.options.SegmentSize, f)
 	if err != nil {
 		return err
 	}
-	if found.first > 0 && found.last >= found.first {
-		l.first, l.last = found.first, found.last
-	}
+	l.engine = e
 	l.measure()
+	l.reading.Lock()
+	defer l.reading.Unlock()
+	l.first, l.last = max(l.first, found.first), found.last
+	if found.first == 0 || found.last < found.first {
+		l.ring.clear()
+		l.first, l.last = 0, 0
+	}
 	return nil
 }
 

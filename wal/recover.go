@@ -199,7 +199,7 @@ func (l *layout) scan(visit func(*raft.Log) error) (scanned, error) {
 		if s.first != result.last+1 {
 			return result, corrupt(path, 0, "expected entry %d, but the segment begins with %d: a segment is missing", result.last+1, s.first)
 		}
-		r := reading{path: path, buf: buf, next: s.first, isLast: i == len(l.segments)-1}
+		r := reading{path: path, buf: buf, end: s.skip, next: s.first, isLast: i == len(l.segments)-1}
 		if err := r.read(visit); err != nil {
 			return result, err
 		}

@@ -98,6 +98,8 @@ type VerifyOptions struct {
 	Joining bool // see Extent.Joining
 	// Key decrypts an encrypted directory. Without it, only checksums are verified.
 	Key *encryption.Key
+	// Covered excludes these entries from the check, as LogOptions.Covered does.
+	Covered Covered
 }
 
 // Verify checks all of this package's files in a data directory. It changes nothing, so it can run while a node is
@@ -109,7 +111,7 @@ func Verify(dataDir string, o VerifyOptions) (Report, error) {
 	if err := CheckDataDir(dataDir); err != nil {
 		return r, err
 	}
-	if err := r.verifyLog(filepath.Join(dataDir, LogDir), o.Key); err != nil {
+	if err := r.verifyLog(filepath.Join(dataDir, LogDir), o.Key, o.Covered); err != nil {
 		return r, fmt.Errorf("verify raft log: %w", err)
 	}
 	if err := r.verifyStable(filepath.Join(dataDir, StableFile)); err != nil {
@@ -175,7 +177,7 @@ func (r *Report) note(format string, args ...any) {
 	r.Notes = append(r.Notes, fmt.Sprintf(format, args...))
 }
 
-func (r *Report) verifyLog(dir string, key *encryption.Key) error {
+func (r *Report) verifyLog(dir string, key *encryption.Key, c Covered) error {
 	if !exists(dir) {
 		r.note("%s: there is no raft log", dir)
 		return nil
@@ -190,6 +192,7 @@ func (r *Report) verifyLog(dir string, key *encryption.Key) error {
 	if layout.finish != "" {
 		r.note("%s: a truncation was interrupted; the next start completes it", filepath.Join(dir, layout.finish))
 	}
+	layout.skipCovered(c)
 	cipher := newEntryCipher(key)
 	found, err := scanRunning(layout, func(e *raft.Log) error {
 		if err := cipher.decrypt(e); err != nil {
@@ -325,6 +328,16 @@ func Scan(dir string, from, to uint64, visit func(*raft.Log) error) error {
 
 // ScanWithKey is like Scan, but decrypts with key. A nil key means no encryption.
 func ScanWithKey(dir string, key *encryption.Key, from, to uint64, visit func(*raft.Log) error) error {
+	return scanLog(dir, key, from, to, Covered{}, visit)
+}
+
+// ScanFromSnapshot is like ScanWithKey from the last entry of a snapshot on, but skips damage to the entries that the
+// snapshot covers, which may include that one. applied is as for ReadCovered.
+func ScanFromSnapshot(dir string, key *encryption.Key, snapshot raft.SnapshotMeta, applied uint64, visit func(*raft.Log) error) error {
+	return scanLog(dir, key, snapshot.Index, 0, newCovered(snapshot.Index, snapshot.Term, applied), visit)
+}
+
+func scanLog(dir string, key *encryption.Key, from, to uint64, c Covered, visit func(*raft.Log) error) error {
 	layout, err := readLayout(dir)
 	if err != nil {
 		return fmt.Errorf("scan raft log: %w", err)
@@ -333,6 +346,7 @@ func ScanWithKey(dir string, key *encryption.Key, from, to uint64, visit func(*r
 		return fmt.Errorf("scan raft log: %w", err)
 	}
 	layout.narrow(from, to)
+	layout.skipCovered(c)
 	cipher := newEntryCipher(key)
 	_, err = scanRunning(layout, func(e *raft.Log) error {
 		if e.Index < from || to != 0 && e.Index > to {

@@ -16,7 +16,7 @@ import (
 )
 
 // ReadState calls f with the state after the last log entry in a data directory, committed or not, without modifying
-// the directory. If the log is damaged or lacks entries, f gets the state up to that point, with the cause in loss.
+// the directory. If entries after the snapshot are damaged or missing, f gets the state before them, and loss says why.
 // ReadState returns the error of f, wal.ErrLocked if a node is running, or the reason why no state could be read.
 func ReadState(ctx context.Context, dir string, f func(v raftfsm.View, loss error) error) error {
 	return Directory{Path: dir}.ReadState(ctx, f)
@@ -59,7 +59,7 @@ func (d Directory) ReadState(ctx context.Context, f func(v raftfsm.View, loss er
 	if err != nil {
 		return err
 	}
-	last, loss := replayFiles(ctx, dir, key, snapshot, machine)
+	last, loss := replayFiles(ctx, dir, key, snapshot, committed.Mark().Index, machine)
 	if loss == nil {
 		loss = wal.CheckCommitted(last, committed.Mark().Index)
 	} else if !errors.Is(loss, wal.ErrCorrupt) && !errors.Is(loss, fs.ErrNotExist) {
@@ -77,12 +77,14 @@ var errReplaced = errors.New("the snapshot replaces the log")
 
 // replayFiles applies the entries after a snapshot, and returns the index of the last one applied. It scans the files
 // directly, because opening the log would repair or reject a damaged one.
-func replayFiles(ctx context.Context, dir string, key *encryption.Key, snapshot raft.SnapshotMeta, machine *raftfsm.Machine) (last uint64, err error) {
+func replayFiles(
+	ctx context.Context, dir string, key *encryption.Key, snapshot raft.SnapshotMeta, applied uint64, machine *raftfsm.Machine,
+) (last uint64, err error) {
 	last = snapshot.Index
 	if err := wal.CheckLogThere(dir); err != nil {
 		return last, err
 	}
-	err = wal.ScanWithKey(filepath.Join(dir, wal.LogDir), key, snapshot.Index, 0, func(e *raft.Log) error {
+	err = wal.ScanFromSnapshot(filepath.Join(dir, wal.LogDir), key, snapshot, applied, func(e *raft.Log) error {
 		switch {
 		case e.Index == snapshot.Index && e.Term != snapshot.Term:
 			return errReplaced

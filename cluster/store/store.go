@@ -76,12 +76,13 @@ type Stores struct {
 	upgraded      atomic.Bool
 }
 
-// Integrity finds and repairs damage to the snapshot and the segments. Package wal describes each function.
+// Integrity finds and repairs damage to the log, the snapshot and the segments. Package wal describes each function.
 type Integrity struct {
 	Scrub         func(pause func(bytes int) error) error
 	CheckIndexes  func()
 	Damage        func() wal.Damage
 	PrepareRepair func(live iter.Seq2[uint64, uint64], fetch func(number uint64) ([]byte, error)) bool
+	RepairLog     func() error
 }
 
 // Open locks the data directory, reads or creates the node's identity, and opens the log and the snapshots.
@@ -198,9 +199,14 @@ func (s *Stores) openLog(c Config) (*wal.Log, error) {
 	}
 	dir := filepath.Join(c.DataDir, wal.LogDir)
 	s.Retention = &Retention{elapsed: c.Elapsed, Lowest: func() uint64 { return 0 }}
+	var covered wal.Covered
+	if c.command == recovering {
+		covered = wal.ReadCovered(c.DataDir, s.Committed.Mark().Index)
+	}
 	log, err := wal.OpenLog(dir, wal.LogOptions{
 		RetainBytes: int(min(c.RetainBytes, size/10)), RetainLimit: int(min(c.RetainLimit, size/10)), Needed: s.Retention.Needed,
 		Scarce: s.Retention.scarce.Load, Committed: s.Committed.Mark().Index, Fatal: c.Fatal, Observe: c.Observe, Logger: c.Logger, NoSync: c.noSync, Key: s.dataKey.key,
+		Covered: covered,
 	})
 	if err != nil {
 		return nil, withAdvice(err, c.DataDir)
@@ -230,7 +236,13 @@ func (s *Stores) openSnapshots(c Config, log *wal.Log) error {
 	if err != nil {
 		return err
 	}
-	s.Integrity = &Integrity{snapshots.Scrub, segments.CheckIndexes, snapshots.Damage, segments.PrepareRepair}
+	s.Integrity = &Integrity{
+		Scrub:         func(pause func(bytes int) error) error { return errors.Join(log.Scrub(pause), snapshots.Scrub(pause)) },
+		CheckIndexes:  segments.CheckIndexes,
+		Damage:        func() wal.Damage { return log.AddDamage(snapshots.Damage()) },
+		PrepareRepair: segments.PrepareRepair,
+		RepairLog:     func() error { return log.Repair(wal.ReadCovered(c.DataDir, s.Committed.Mark().Index)) },
+	}
 	s.Snapshots = pinnedSnapshots{snapshots, s.Retention, log}
 	if err := trimAtStart(log, snapshots); err != nil {
 		return fmt.Errorf("trim log: %w", err)

@@ -29,10 +29,12 @@ type SurveyedDir struct {
 	Applied       raftfsm.Mark // newest entry that the node knew to be committed; zero in format 1
 	Heard         []Note       // commit indexes that the other members reported to the node
 	DamagedBodies uint64
+	// CoveredDamage describes damage to log entries that the snapshot covers. It prevents a start, but not ForceNew.
+	CoveredDamage error
 }
 
 // Survey reads a whole data directory without modifying it. It fails with wal.ErrLocked if a node is running on the
-// directory, and with wal.ErrCorrupt if the directory is too damaged for a node to start.
+// directory, and with wal.ErrCorrupt if the directory is too damaged for ForceNew.
 func Survey(dir string) (SurveyedDir, error) { return Directory{Path: dir}.Survey() }
 
 // Survey is like the package-level Survey, but also supports encrypted directories.
@@ -68,7 +70,15 @@ func (d Directory) Survey() (f SurveyedDir, err error) {
 }
 
 func (f *SurveyedDir) read(key *encryption.Key, machine *raftfsm.Machine) error {
-	report, err := verify(f.Dir, key, machine)
+	report, err := verify(f.Dir, key, machine, wal.Covered{})
+	if err != nil {
+		return err
+	}
+	committed, err := readCommitted(f.Dir, nil)
+	if obstacles := report.Obstacles(); err == nil && len(obstacles) > 0 {
+		f.CoveredDamage = damageError(obstacles[0])
+		report, err = verify(f.Dir, key, machine, wal.ReadCovered(f.Dir, committed.Mark().Index))
+	}
 	if err != nil {
 		return err
 	}
@@ -77,10 +87,6 @@ func (f *SurveyedDir) read(key *encryption.Key, machine *raftfsm.Machine) error 
 	}
 	if f.Empty = report.Log.Entries == 0 && len(report.Snapshots) == 0; f.Empty {
 		return nil
-	}
-	committed, err := readCommitted(f.Dir, nil)
-	if err != nil {
-		return err
 	}
 	f.Applied, f.Heard, f.DamagedBodies = committed.Mark(), committed.Notes(), report.Segments.Damaged
 	if len(report.Snapshots) > 0 {
@@ -92,7 +98,8 @@ func (f *SurveyedDir) read(key *encryption.Key, machine *raftfsm.Machine) error 
 		f.Term, f.Index, f.Voters = newest.Term, newest.Index, voterIDs(members)
 		machine.View(func(v raftfsm.View) { f.Time = v.Now() })
 	}
-	if err := wal.ScanWithKey(filepath.Join(f.Dir, wal.LogDir), key, f.Index, 0, f.follow); !errors.Is(err, errReplacedLog) {
+	snapshot := raft.SnapshotMeta{Index: f.Index, Term: f.Term}
+	if err := wal.ScanFromSnapshot(filepath.Join(f.Dir, wal.LogDir), key, snapshot, f.Applied.Index, f.follow); !errors.Is(err, errReplacedLog) {
 		return err
 	}
 	return nil

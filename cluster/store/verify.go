@@ -29,19 +29,19 @@ func (d Directory) Verify() (wal.Report, error) {
 	case err != nil:
 		return wal.Report{}, err
 	}
-	report, err := verify(d.Path, key, d.Services.NewShadow())
+	report, err := verify(d.Path, key, d.Services.NewShadow(), wal.Covered{})
 	report.Problems = append(report.Problems, problems...)
 	return report, err
 }
 
 // verify implements Verify, and leaves the state of the newest snapshot in machine.
-func verify(dir string, key *encryption.Key, machine *raftfsm.Machine) (wal.Report, error) {
+func verify(dir string, key *encryption.Key, machine *raftfsm.Machine, covered wal.Covered) (wal.Report, error) {
 	if err := checkFinished(dir, ""); err != nil {
 		return wal.Report{}, openError(dir, err)
 	}
 	id, _, unidentified := loadIdentity(dir)
 	committed, unread := readCommitted(dir, nil) // read this before the log, which a running node may extend
-	report, err := wal.Verify(dir, wal.VerifyOptions{Decode: decodeInto(machine), Joining: id.Joining, Key: key})
+	report, err := wal.Verify(dir, wal.VerifyOptions{Decode: decodeInto(machine), Joining: id.Joining, Key: key, Covered: covered})
 	if err := cmp.Or(err, unread); err != nil {
 		return report, err
 	}

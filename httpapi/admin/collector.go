@@ -110,7 +110,7 @@ var nodeMetrics = []metric{
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.Repairs) },
 	},
 	{
-		description("scrubs_total", "Background scrubs of the snapshot and the segments that have finished."), prometheus.CounterValue,
+		description("scrubs_total", "Background scrubs of the log, the snapshot and the segments that have finished."), prometheus.CounterValue,
 		func(s *cluster.Status, _ *cluster.Metrics) float64 { return float64(s.Disk.Scrubs) },
 	},
 	{

@@ -114,13 +114,21 @@ func (c *RecoverCommand) survey(out *cmdutil.Console, keys *keyring.Ring) (direc
 		dir = cmdutil.WholePath(dir)
 		_, _ = fmt.Fprintf(out.Stderr, "reading %q (%d of %d)\n", dir, i+1, len(c.Dirs))
 		directory, err := surveyDir(out.Ctx, dataDirectory(dir, keys))
+		if err == nil && len(c.Dirs) == 1 && !recovery.Needed(directory) {
+			err = directory.CoveredDamage // only a recovery would remove it
+		}
 		switch {
 		case errors.Is(err, wal.ErrLocked):
 			return nil, fmt.Errorf("a node is running on %q: stop all members first", dir)
+		case errors.Is(err, wal.ErrCorrupt) && len(c.Dirs) == 1:
+			return nil, fmt.Errorf("%q is damaged: %w. Recover another member's directory if there is one. Otherwise save what is "+
+				"readable with holdfast export and load it into a new cluster with holdfast import, or use holdfast snapshot restore on a backup", dir, err)
 		case errors.Is(err, wal.ErrCorrupt):
 			return nil, fmt.Errorf("%q is damaged, so omit it: %w", dir, err)
 		case err != nil:
 			return nil, err
+		case directory.CoveredDamage != nil:
+			_, _ = fmt.Fprintf(out.Stderr, "the log in %q is damaged, but only in entries that its snapshot covers: check the disk\n", dir)
 		}
 		directories = append(directories, directory)
 	}

@@ -55,7 +55,7 @@ type serveFlags struct {
 	RequestTimeout time.Duration    `default:"10s" placeholder:"DURATION" help:"Maximum time that a request waits for a leader (default: ${default})."`
 	Memory         cmdutil.ByteSize `placeholder:"SIZE" help:"Memory limit for the broker's state, at least 64MiB; sends are throttled above it (default: half of the RAM or container limit)."`
 	DiskReserve    cmdutil.ByteSize `default:"1GiB" placeholder:"SIZE" help:"Throttle sends when free disk space falls below this size (default: ${default})."`
-	ScrubInterval  time.Duration    `default:"24h" placeholder:"DURATION" help:"How often to verify the snapshot and message bodies on disk in the background; 0 disables it (default: ${default})."`
+	ScrubInterval  time.Duration    `default:"24h" placeholder:"DURATION" help:"How often to verify the log, snapshot and message bodies on disk in the background; 0 disables it (default: ${default})."`
 	LogFormat      string           `enum:",text,json" default:"" placeholder:"text|json" help:"Format of the log on stderr (default: text on a terminal, otherwise json)."`
 	LogLevel       string           `enum:"debug,info,warn,error" default:"info" placeholder:"LEVEL" help:"Minimum log level: debug, info, warn or error (default: ${default})."`
 	MetricsQueues  int              `default:"1000" placeholder:"N" help:"Maximum number of queues with individual metrics; the rest are aggregated (default: ${default})."`

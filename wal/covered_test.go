@@ -1,0 +1,75 @@
+package wal
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/hashicorp/raft"
+)
+
+// Wherever the log is damaged, and wherever the snapshot ends, the entries after the snapshot are all kept or the log
+// is rejected.
+func TestDamageIsSkippedOnlyIfCovered(t *testing.T) {
+	const last, size, perFile = 9, 20, 3
+	frame := int(frameSize(emptyRecord + size))
+	for name, damage := range map[string]func(record []byte){
+		"payload": func(b []byte) { b[frame-5] ^= 1 },
+		"length":  func(b []byte) { b[0] ^= 8 },
+		"zeros":   func(b []byte) { clear(b[:frame]) },
+	} {
+		for damaged := 1; damaged < last; damaged++ {
+			for snapshot := uint64(2); snapshot <= last; snapshot++ {
+				dir := t.TempDir()
+				o := LogOptions{SegmentSize: perFile * frame, NoSync: true, Committed: last}
+				running := openLog(t, dir, LogOptions{SegmentSize: o.SegmentSize, NoSync: true})
+				store(t, running, entries(1, last, 1, size))
+				path := segmentPaths(t, dir)[(damaged-1)/perFile]
+				data := read(t, path)
+				damage(data[(damaged-1)%perFile*frame:])
+				write(t, path, data)
+				o.Covered = newCovered(snapshot, 1, 0)
+				stopped, openErr := OpenLog(copyLog(t, dir), o)
+				if err := running.Scrub(func(int) error { return nil }); err != nil || !running.AddDamage(Damage{}).Log {
+					t.Fatalf("%s of entry %d: the scrub found nothing: %v", name, damaged, err)
+				}
+				covered, repairErr := uint64(damaged) <= snapshot, running.Repair(o.Covered)
+				if (openErr == nil) != covered || (repairErr == nil) != covered || running.AddDamage(Damage{}).Log == covered {
+					t.Fatalf("%s of entry %d, snapshot at %d: open: %v, repair: %v", name, damaged, snapshot, openErr, repairErr)
+				}
+				store(t, running, entries(last+1, last+1, 1, size))
+				if !covered {
+					continue
+				}
+				for _, e := range entries(snapshot+1, last, 1, size) {
+					checkEntry(t, stopped, e)
+				}
+				if err := errors.Join(stopped.Close(), running.Close()); err != nil {
+					t.Fatal(err)
+				}
+				restarted := openLog(t, dir, LogOptions{NoSync: true})
+				for _, e := range entries(snapshot+1, last+1, 1, size) {
+					checkEntry(t, restarted, e)
+				}
+			}
+		}
+	}
+}
+
+func TestLogWithoutTheSnapshotsLastEntryMustBeKnownToContinueIt(t *testing.T) {
+	dir := writeLog(t, 4, 20, 2*int(frameSize(emptyRecord+20)))
+	if err := os.Truncate(segmentPaths(t, dir)[0], 10); err != nil {
+		t.Fatal(err)
+	}
+	for applied, want := range map[uint64][]uint64{2: nil, 3: {3, 4}} {
+		var got []uint64
+		err := ScanFromSnapshot(dir, nil, raft.SnapshotMeta{Index: 2, Term: 99}, applied, func(e *raft.Log) error {
+			got = append(got, e.Index)
+			return nil
+		})
+		if !slices.Equal(got, want) || errors.Is(err, ErrCorrupt) != (want == nil) {
+			t.Errorf("applied %d: got %v, %v; want %v", applied, got, err, want)
+		}
+	}
+}
