@@ -9,6 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"holdfast.internal/cluster/recovery"
 	"holdfast.internal/cluster/store"
 	"holdfast.internal/internal/testutil/testenv"
 	"holdfast.internal/raftfsm"
@@ -48,6 +49,9 @@ func TestOnlyLogDamageAfterTheSnapshotPreventsRecovery(t *testing.T) {
 		}))
 		if got, err := store.Survey(dir); !errors.Is(err, want) || err == nil && got.Index != intact.Index {
 			t.Errorf("message %d: survey: got entry %d, %v; want %d, %v", message, got.Index, err, intact.Index, want)
+		}
+		if got, err := store.Survey(dir); err == nil && !recovery.Needed(store.SurveyedDir{CoveredDamage: got.CoveredDamage, Voters: []string{""}}) {
+			t.Errorf("message %d: a single node with that damage could neither start nor be recovered", message)
 		}
 		if got, err := store.ForceNew(t.Context(), dir, store.ForceNewOptions{}); !errors.Is(err, want) || err == nil && got.Index != intact.Index {
 			t.Errorf("message %d: recover: got entry %d, %v; want %d, %v", message, got.Index, err, intact.Index, want)

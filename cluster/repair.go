@@ -120,7 +120,7 @@ func (n *Node) repair(ctx context.Context) error {
 		err = n.group.rewriteSnapshot()
 	}
 	if damage.Log { // even without a new snapshot, since the previous one may cover the damage
-		if logErr := n.stores.Integrity.RepairLog(); logErr != nil {
+		if logErr := n.stores.Integrity.DropDamagedLog(); logErr != nil {
 			return errors.Join(err, logErr)
 		}
 	}

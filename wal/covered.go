@@ -85,8 +85,8 @@ func skipDamage(data []byte, index, limit uint64) (size int, next uint64) {
 func ignoreEntry(*raft.Log) error { return nil }
 
 // afterDamage returns the layout without damage to covered entries. It changes nothing, and fails unless the rest of the
-// log is intact and reaches the index last.
-func (l *Log) afterDamage(c Covered, last uint64) (layout, error) {
+// log is intact and reaches LogOptions.Committed.
+func (l *Log) afterDamage(c Covered) (layout, error) {
 	rest, err := readLayout(l.dir)
 	if err != nil {
 		return rest, err
@@ -99,7 +99,7 @@ func (l *Log) afterDamage(c Covered, last uint64) (layout, error) {
 	if err != nil {
 		return rest, err
 	}
-	return rest, CheckCommitted(found.last, last)
+	return rest, CheckCommitted(found.last, l.options.Committed)
 }
 
 // cutFront deletes everything before a layout that afterDamage returned, atomically, by writing a START file. The engine

@@ -34,9 +34,13 @@ func TestDamageIsSkippedOnlyIfCovered(t *testing.T) {
 				if err := running.Scrub(func(int) error { return nil }); err != nil || !running.AddDamage(Damage{}).Log {
 					t.Fatalf("%s of entry %d: the scrub found nothing: %v", name, damaged, err)
 				}
-				covered, repairErr := uint64(damaged) <= snapshot, running.Repair(o.Covered)
-				if (openErr == nil) != covered || (repairErr == nil) != covered || running.AddDamage(Damage{}).Log == covered {
+				covered, segmentEnd := uint64(damaged) <= snapshot, uint64((damaged+perFile-1)/perFile*perFile)
+				repairable, repairErr := segmentEnd <= snapshot, running.Repair(o.Covered)
+				if (openErr == nil) != covered || (repairErr == nil) != repairable || running.AddDamage(Damage{}).Log == repairable {
 					t.Fatalf("%s of entry %d, snapshot at %d: open: %v, repair: %v", name, damaged, snapshot, openErr, repairErr)
+				}
+				if first, _ := running.FirstIndex(); first > last {
+					t.Fatalf("%s of entry %d, snapshot at %d: the log begins at %d", name, damaged, snapshot, first)
 				}
 				store(t, running, entries(last+1, last+1, 1, size))
 				if !covered {
@@ -45,11 +49,14 @@ func TestDamageIsSkippedOnlyIfCovered(t *testing.T) {
 				for _, e := range entries(snapshot+1, last, 1, size) {
 					checkEntry(t, stopped, e)
 				}
+				if !repairable {
+					continue
+				}
 				if err := errors.Join(stopped.Close(), running.Close()); err != nil {
 					t.Fatal(err)
 				}
 				restarted := openLog(t, dir, LogOptions{NoSync: true})
-				for _, e := range entries(snapshot+1, last+1, 1, size) {
+				for _, e := range entries(segmentEnd+1, last+1, 1, size) { // intact segments stay, even if they are covered
 					checkEntry(t, restarted, e)
 				}
 			}

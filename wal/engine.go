@@ -17,6 +17,9 @@ type engine interface {
 	// read returns the record at index, which must be within bounds. The caller may keep the slice.
 	read(index uint64) ([]byte, error)
 
+	// segmentAfter returns the first index of the segment after the one with an entry, or 0 if there is none.
+	segmentAfter(index uint64) uint64
+
 	// forget drops leading segments that have no entry above limit, but keeps at least retain bytes of the whole
 	// segments that have no entry above target. It returns the dropped segments. remove deletes their files, and may
 	// run concurrently with other calls.

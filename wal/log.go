@@ -160,8 +160,8 @@ type Log struct {
 	bytes   atomic.Int64
 	oldest  atomic.Uint64
 	written atomic.Uint64
-	raised  atomic.Bool           // Fatal was called
-	damage  atomic.Pointer[error] // found by Scrub
+	raised  atomic.Bool // Fatal was called
+	damage  atomic.Pointer[logDamage]
 
 	storing, syncing, deleting stopwatch // for StoreLogs, StartStore's sync and DeleteRange; read by Busy
 
@@ -218,7 +218,7 @@ func (l *Log) open(c Covered) error {
 	}
 	found, err := layout.scan(l.cipher.decrypt)
 	if c.index > 0 && (err != nil || found.torn != nil && found.last < c.index) {
-		rest, err := l.afterDamage(c, l.options.Committed)
+		rest, err := l.afterDamage(c)
 		if err != nil {
 			return err
 		}
@@ -243,19 +243,14 @@ func (l *Log) open(c Covered) error {
 			return err
 		}
 	}
-	e, err := l.options.engine(l.dir, layout.segments, found.last, l.options.SegmentSize, f)
+	l.engine, err = l.options.engine(l.dir, layout.segments, found.last, l.options.SegmentSize, f)
 	if err != nil {
 		return err
 	}
-	l.engine = e
-	l.measure()
-	l.reading.Lock()
-	defer l.reading.Unlock()
-	l.first, l.last = max(l.first, found.first), found.last
-	if found.first == 0 || found.last < found.first {
-		l.ring.clear()
-		l.first, l.last = 0, 0
+	if found.first > 0 && found.last >= found.first {
+		l.first, l.last = found.first, found.last
 	}
+	l.measure()
 	return nil
 }
 

@@ -2,21 +2,23 @@ package wal
 
 import (
 	"errors"
-	"fmt"
 	"path/filepath"
 )
 
-// Scrub verifies the entries on disk, up to the first damaged one, which AddDamage then reports. It calls pause and
-// returns errors like Snapshots.Scrub.
+// logDamage is the newest damage that Scrub has found.
+type logDamage struct {
+	err   error
+	index uint64 // an entry of the damaged segment
+}
+
+// Scrub verifies the entries on disk. AddDamage then reports any damage. It calls pause and returns errors like
+// Snapshots.Scrub.
 func (l *Log) Scrub(pause func(bytes int) error) error {
 	last, _ := l.LastIndex() // never fails
 	for index := l.Oldest(); index > 0 && index <= last; {
 		next, size, err := l.verifyFrom(index)
 		if err != nil {
 			next, err = l.confirmDamage(index)
-		}
-		if errors.Is(err, ErrCorrupt) {
-			return nil
 		}
 		if err != nil {
 			return err
@@ -42,6 +44,7 @@ func (l *Log) verifyFrom(index uint64) (next uint64, end int, err error) {
 	path := filepath.Join(l.dir, layout.segments[0].name)
 	dropFromCache(path)
 	data, err := readFile(path, nil)
+	dropFromCache(path)
 	if err != nil {
 		return 0, 0, asDamage(path, err)
 	}
@@ -67,59 +70,74 @@ func (l *Log) confirmDamage(index uint64) (next uint64, err error) {
 	case index > last:
 		return 0, nil
 	}
-	if next, _, err = l.verifyFrom(index); errors.Is(err, ErrCorrupt) {
-		l.damage.Store(&err)
+	if next, _, err = l.verifyFrom(index); !errors.Is(err, ErrCorrupt) {
+		return next, err
 	}
-	return next, err
+	l.damage.Store(&logDamage{err, index})
+	return l.engine.segmentAfter(index), nil
 }
 
 // AddDamage returns d plus the damage that Scrub has found and Repair has not yet removed.
 func (l *Log) AddDamage(d Damage) Damage {
-	if err := l.damage.Load(); err != nil {
-		d.Files, d.Example, d.Log = d.Files+1, withoutAdvice(*err), true
+	if found := l.damage.Load(); found != nil {
+		d.Files, d.Example, d.Log = d.Files+1, withoutAdvice(found.err), true
 	}
 	return d
 }
 
-// Repair deletes the front of the log, including entries that other members may need, so that no damage remains. If an
-// entry that is not covered is damaged, it returns an error and changes nothing.
+// Repair deletes the segments up to the last damaged one, even if other members need their entries. It fails until
+// every entry of those segments is covered.
 func (l *Log) Repair(c Covered) error {
-	defer l.raise()
-	l.truncating.Lock()
-	defer l.truncating.Unlock()
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	if l.failed != nil {
-		return l.failed
+	found := l.damage.Load()
+	if found == nil {
+		return nil
 	}
-	if c.index == 0 {
-		return errors.New("repair raft log: there is no intact snapshot")
+	// The files of whole segments are removed first, because that does not block appends, whereas a reset does.
+	err := l.takeOff(func(Needed) ([]segment, error) { return l.forgetThrough(found.index, c) })
+	if err == nil && l.Oldest() <= found.index {
+		err = l.takeOff(func(Needed) ([]segment, error) { return nil, l.resetIfCovered(c) })
 	}
-	_, last := l.engine.bounds()
-	rest, err := l.afterDamage(c, last)
-	switch {
-	case err == nil:
-		if err := l.reopenAt(rest); err != nil {
-			return l.fail(fmt.Errorf("remove damaged entries: %w", err))
-		}
-	case last <= c.index:
-		if err := l.reset(last + 1); err != nil {
-			return err
-		}
-	default:
-		return fmt.Errorf("repair raft log: %s", withoutAdvice(err))
+	if err == nil {
+		l.damage.CompareAndSwap(found, nil)
 	}
-	l.damage.Store(nil)
-	return nil
+	return err
 }
 
-// reopenAt reopens the engine without the entries before rest. The caller holds truncating and writing.
-func (l *Log) reopenAt(rest layout) error {
-	if err := l.engine.close(); err != nil {
-		return err
+// forgetThrough drops the covered segments up to the one with an entry, except for the active segment.
+func (l *Log) forgetThrough(index uint64, c Covered) ([]segment, error) {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	if first, _ := l.engine.bounds(); l.failed != nil || index < first {
+		return nil, l.failed
 	}
-	if err := l.cutFront(rest); err != nil {
-		return err
+	through := c.index
+	if next := l.engine.segmentAfter(index); next > 0 {
+		through = min(through, next-1)
 	}
-	return l.open(Covered{})
+	forgotten, err := l.engine.forget(through, through, 0)
+	if err != nil {
+		return nil, l.fail(err)
+	}
+	first, _ := l.engine.bounds()
+	l.reading.Lock()
+	if l.first = max(l.first, first); l.first > l.last {
+		l.ring.clear()
+		l.first, l.last = 0, 0
+	}
+	l.reading.Unlock()
+	l.measure()
+	return forgotten, nil
+}
+
+func (l *Log) resetIfCovered(c Covered) error {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	switch _, last := l.engine.bounds(); {
+	case l.failed != nil:
+		return l.failed
+	case last > c.index:
+		return errors.New("repair raft log: no snapshot covers all entries of the damaged segment yet")
+	default:
+		return l.reset(last + 1)
+	}
 }

@@ -213,6 +213,13 @@ func (t *tidwall) forget(limit, target uint64, retain int64) ([]segment, error) 
 	return forgotten, nil
 }
 
+func (t *tidwall) segmentAfter(index uint64) uint64 {
+	if i := t.wholeSegments(index-1) + 1; i < len(t.segments) {
+		return t.segments[i].first
+	}
+	return 0
+}
+
 // wholeSegments returns the number of leading segments with no entry above index, excluding the active segment.
 func (t *tidwall) wholeSegments(index uint64) int {
 	return sort.Search(len(t.segments)-1, func(i int) bool { return t.segments[i+1].first-1 > index })

@@ -48,7 +48,7 @@ func foreignError(a, b store.SurveyedDir) error {
 
 // Needed reports whether f needs recovery, that is, whether it is not already a single-node cluster that can serve.
 func Needed(f store.SurveyedDir) bool {
-	return !slices.Equal(f.Voters, []string{f.Identity.RaftID}) || f.Identity.SupersededBy != ""
+	return !slices.Equal(f.Voters, []string{f.Identity.RaftID}) || f.Identity.SupersededBy != "" || f.CoveredDamage != nil
 }
 
 // Loss describes the data that a cluster recovered from a directory lacks, or may lack.

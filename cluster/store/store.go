@@ -78,11 +78,11 @@ type Stores struct {
 
 // Integrity finds and repairs damage to the log, the snapshot and the segments. Package wal describes each function.
 type Integrity struct {
-	Scrub         func(pause func(bytes int) error) error
-	CheckIndexes  func()
-	Damage        func() wal.Damage
-	PrepareRepair func(live iter.Seq2[uint64, uint64], fetch func(number uint64) ([]byte, error)) bool
-	RepairLog     func() error
+	Scrub          func(pause func(bytes int) error) error
+	CheckIndexes   func()
+	Damage         func() wal.Damage
+	PrepareRepair  func(live iter.Seq2[uint64, uint64], fetch func(number uint64) ([]byte, error)) bool
+	DropDamagedLog func() error
 }
 
 // Open locks the data directory, reads or creates the node's identity, and opens the log and the snapshots.
@@ -237,11 +237,11 @@ func (s *Stores) openSnapshots(c Config, log *wal.Log) error {
 		return err
 	}
 	s.Integrity = &Integrity{
-		Scrub:         func(pause func(bytes int) error) error { return errors.Join(log.Scrub(pause), snapshots.Scrub(pause)) },
-		CheckIndexes:  segments.CheckIndexes,
-		Damage:        func() wal.Damage { return log.AddDamage(snapshots.Damage()) },
-		PrepareRepair: segments.PrepareRepair,
-		RepairLog:     func() error { return log.Repair(wal.ReadCovered(c.DataDir, s.Committed.Mark().Index)) },
+		Scrub:          func(pause func(bytes int) error) error { return errors.Join(log.Scrub(pause), snapshots.Scrub(pause)) },
+		CheckIndexes:   segments.CheckIndexes,
+		Damage:         func() wal.Damage { return log.AddDamage(snapshots.Damage()) },
+		PrepareRepair:  segments.PrepareRepair,
+		DropDamagedLog: func() error { return log.Repair(wal.ReadCovered(c.DataDir, s.Committed.Mark().Index)) },
 	}
 	s.Snapshots = pinnedSnapshots{snapshots, s.Retention, log}
 	if err := trimAtStart(log, snapshots); err != nil {

@@ -115,9 +115,6 @@ func (c *RecoverCommand) survey(out *cmdutil.Console, keys *keyring.Ring) (direc
 		dir = cmdutil.WholePath(dir)
 		_, _ = fmt.Fprintf(out.Stderr, "reading %q (%d of %d)\n", dir, i+1, len(c.Dirs))
 		directory, err := surveyDir(out.Ctx, dataDirectory(dir, keys))
-		if err == nil && len(c.Dirs) == 1 && !recovery.Needed(directory) {
-			err = directory.CoveredDamage // only a recovery would remove it
-		}
 		switch {
 		case errors.Is(err, wal.ErrLocked):
 			return nil, fmt.Errorf("a node is running on %q: stop all members first", dir)
