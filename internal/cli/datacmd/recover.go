@@ -37,8 +37,8 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	}
 	chosen, others := directories[0], directories[1:]
 	report, refusal := newRecoverReport(directories), recovery.Check(chosen, others)
-	if id := chosen.Identity; refusal == nil && c.Supersede && !recovery.Needed(chosen) && len(id.Supersedes)+len(id.Unfenced) == 0 {
-		refusal = fmt.Errorf("%q is the only voter of its cluster and was not recovered from another, so it has no old cluster to supersede", chosen.Dir)
+	if refusal == nil && c.Supersede {
+		refusal = checkSupersede(chosen)
 	}
 	switch {
 	case refusal != nil:
@@ -75,6 +75,19 @@ func (c *RecoverCommand) Run(out *cmdutil.Console) error {
 	}
 	_, err = fmt.Fprint(out.Stdout, report.conclusion())
 	return errors.Join(refusal, err)
+}
+
+// checkSupersede rejects --supersede if there is no old cluster, or if the operator probably means an earlier one than the
+// directory's own, which would be fenced too.
+func checkSupersede(dir store.SurveyedDir) error {
+	switch id := dir.Identity; {
+	case !recovery.Needed(dir) && len(id.Supersedes)+len(id.Unfenced) == 0:
+		return fmt.Errorf("%q is the only voter of its cluster and was not recovered from another, so it has no old cluster to supersede", dir.Dir)
+	case len(id.Unfenced) > 0 && len(dir.Voters) > 1 && !dir.Unfinished:
+		return fmt.Errorf("%q was recovered without --supersede and has other voters now, which that flag would fence: keep the old members stopped instead. "+
+			"If the present cluster has lost its quorum, run this command without the flag, and then with it", dir.Dir)
+	}
+	return nil
 }
 
 // recover recovers a directory, or only adds --supersede to an earlier recovery, and completes the report.

@@ -82,7 +82,8 @@ func (r *recoverReport) writeFindings(w io.Writer) error {
 		_, _ = fmt.Fprintln(table, strings.Join(lossLines(*r.Loss, r.Dirs[0].Time), "\n"))
 	}
 	if r.unfenced {
-		_, _ = fmt.Fprintln(table, "Without --supersede, the old members serve again when they restart. For a failover to a standby, run this command with that flag; it can still be added afterward.")
+		_, _ = fmt.Fprintln(table, "Without --supersede, the old members serve again when they restart. "+
+			"For a failover to a standby, run this command with that flag before you add nodes.")
 	}
 	return cmdutil.Flush(table)
 }
