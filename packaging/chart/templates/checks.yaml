@@ -17,8 +17,11 @@
 {{- if regexMatch (printf "^%s-[0-9]+=" (include "holdfast.name" .)) (.Values.standbyOf | default "") }}
 {{- fail "the pods of both sites would have the same names: choose another release name for the standby" }}
 {{- end }}
+{{- if and .Values.standbyOf .Values.declaredResources }}
+{{- fail "a standby would apply its own declaredResources to the live cluster at each start: set declaredResources=null until it has taken over" }}
+{{- end }}
 {{- if and .Values.failover (not (and .Values.standbyOf (eq (int .Values.replicas) 1))) }}
-{{- fail "failover applies only to a release with standbyOf and replicas=1: after a failover, set failover=false (docs/containers.md)" }}
+{{- fail "failover applies only to a release with standbyOf and replicas=1: set that, and afterward delete the volume claims of the other pods; after a failover, set failover=false (docs/containers.md)" }}
 {{- end }}
 {{- if and .Values.encrypt (not .Values.masterKeySecret) }}
 {{- fail "encrypt needs a master key: set masterKeySecret (docs/containers.md)" }}

@@ -1,9 +1,12 @@
 {{- if .Values.failover }}
-# Forces a new cluster on the standby's volume. The Job cannot open the volume until the node has stopped.
+# Forces a new cluster on the standby's volume. The Job cannot open the volume until the node has stopped. It is a
+# hook, so that a rollback to this revision does not repeat it.
 apiVersion: batch/v1
 kind: Job
 metadata:
   {{- include "holdfast.metadata" (list . (print "-failover-" .Release.Revision)) | nindent 2 }}
+  annotations:
+    helm.sh/hook: post-upgrade
 spec:
   backoffLimit: 6
   template:

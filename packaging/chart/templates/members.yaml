@@ -47,7 +47,7 @@ kind: Job
 metadata:
   {{- include "holdfast.metadata" (list . "-remove") | nindent 2 }}
   annotations:
-    helm.sh/hook: pre-rollback{{ if and .Release.IsUpgrade $shrinks }},pre-upgrade{{ end }}
+    helm.sh/hook: pre-rollback{{ if and .Release.IsUpgrade $shrinks (not .Values.failover) }},pre-upgrade{{ end }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 2

@@ -49,10 +49,11 @@ func TestRefusedValues(t *testing.T) {
 
 		"declaredResources=x,config.resources=y": "only one of declaredResources",
 
-		"standbyOf=a:4568":                 "/standbyOf",
-		"standbyOf=holdfast-0=a:4568":      "same names",
-		"failover=true,replicas=1":         "only to a release with standbyOf",
-		"failover=true,standbyOf=a=a:4568": "only to a release with standbyOf",
+		"standbyOf=a:4568":                       "/standbyOf",
+		"standbyOf=a=a:4568,declaredResources=x": "until it has taken over",
+		"standbyOf=holdfast-0=a:4568":            "same names",
+		"failover=true,replicas=1":               "only to a release with standbyOf",
+		"failover=true,standbyOf=a=a:4568":       "only to a release with standbyOf",
 
 		"standbyOf=a=a:4568,peerTLS.secretName=,peerTLS.certManager=true": "primary site's CA",
 	} {

@@ -72,6 +72,19 @@ func TestStandbyReleaseTakesOverAndGrows(t *testing.T) {
 	dr.expectCluster(3)
 }
 
+// A rollback runs no post-upgrade hook, and the hook that removes members would wait for the lost site.
+func TestOnlyAnUpgradeRunsTheFailover(t *testing.T) {
+	var hooks []string
+	for name, o := range renderAs(t, "holdfast-dr", failingOver, "--is-upgrade") {
+		if strings.HasPrefix(name, "Job/") {
+			hooks = append(hooks, name+" "+o.text("metadata annotations helm.sh/hook"))
+		}
+	}
+	if slices.Sort(hooks); !slices.Equal(hooks, []string{"Job/holdfast-dr-failover-1 post-upgrade", "Job/holdfast-dr-remove pre-rollback"}) {
+		t.Errorf("got the Jobs %q", hooks)
+	}
+}
+
 // Three empty pods that listed only each other would bootstrap a second cluster, and a Job would add them as voters.
 func TestStandbyReleaseNeitherBootstrapsNorAddsVoters(t *testing.T) {
 	all := renderAs(t, "holdfast-dr", secure+","+standbyOf)
