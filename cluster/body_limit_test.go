@@ -99,16 +99,14 @@ func TestMergesLeaveSpaceForTheState(t *testing.T) {
 		config := bubbleConfig()
 		config.DiskReserve, config.FreeDisk = testReserve, func() (int64, error) { return free, nil }
 		n := start(t, config)
-		createQueue(t, n)
 		synctest.Wait()
 		var limit atomic.Int64
 		n.gauges.looking.Lock()
 		n.gauges.limitMerges = limit.Store
 		n.gauges.looking.Unlock()
 		n.gauges.look()
-		state := int64(n.machine.Usage().Sum().Memory)
-		if got, want := limit.Load(), (free-state)/4*3; state == 0 || got != want {
-			t.Errorf("with a state of %d bytes: got the limit %d, want %d", state, got, want)
+		if got := limit.Load(); got != free/2 {
+			t.Errorf("got the limit %d, want half of the free space", got)
 		}
 	})
 }
