@@ -93,7 +93,7 @@ func TestUnsavedBodiesExceedTheLowerBoundOnlyIfTheirSnapshotFitsOnEveryDisk(t *t
 	})
 }
 
-func TestMergesLeaveSpaceForTheState(t *testing.T) {
+func TestMergesTakeHalfOfTheFreeSpace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const free = 1 << 30
 		config := bubbleConfig()

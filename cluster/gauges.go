@@ -84,7 +84,7 @@ func (g *gauges) look() {
 		r.free, r.broken = free, err != nil
 		r.lowDisk = r.broken || free < g.reserve
 		r.room = free - diskFloor(g.reserve) - r.unsaved
-		g.limitMerges((free - r.unsaved) / 2) // a low disk triggers a snapshot only if the other half holds the state
+		g.limitMerges((free - r.unsaved) / 2) // the rest is for the state and new log
 		log, bodies := g.stored()
 		r.stored, r.bodies = log+bodies, bodies
 		r.nearDisk = isDiskNear(r.stored, free, g.reserve)

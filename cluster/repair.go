@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"holdfast.internal/cluster/peer"
+	"holdfast.internal/internal/cluster/raftguard"
 	"holdfast.internal/internal/lib/ctxtime"
 	"holdfast.internal/wal"
 )
@@ -119,12 +120,14 @@ func (n *Node) repair(ctx context.Context) error {
 	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		err = n.group.rewriteSnapshot()
 	}
-	if damage.Log { // even without a new snapshot, since the previous one may cover the damage
-		if logErr := n.stores.Integrity.DropDamagedLog(); logErr != nil {
-			return errors.Join(err, logErr)
-		}
+	if err != nil || !damage.Log {
+		return err
 	}
-	return err
+	snapshot, err := raftguard.NewestSnapshot(n.stores.Snapshots)
+	if err != nil {
+		return err
+	}
+	return n.stores.Integrity.DropDamagedLog(snapshot.Index)
 }
 
 // prepareRepair fetches the bodies that are damaged here, and reports whether the next snapshot will reduce the damage to segments.

@@ -35,7 +35,7 @@ func TestDamageIsSkippedOnlyIfCovered(t *testing.T) {
 					t.Fatalf("%s of entry %d: the scrub found nothing: %v", name, damaged, err)
 				}
 				covered, segmentEnd := uint64(damaged) <= snapshot, uint64((damaged+perFile-1)/perFile*perFile)
-				repairable, repairErr := segmentEnd <= snapshot, running.Repair(o.Covered)
+				repairable, repairErr := segmentEnd <= snapshot, running.Repair(snapshot)
 				if (openErr == nil) != covered || (repairErr == nil) != repairable || running.AddDamage(Damage{}).Log == repairable {
 					t.Fatalf("%s of entry %d, snapshot at %d: open: %v, repair: %v", name, damaged, snapshot, openErr, repairErr)
 				}
@@ -62,6 +62,25 @@ func TestDamageIsSkippedOnlyIfCovered(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestDamagedActiveSegmentIsRepairedWhileEntriesArrive(t *testing.T) {
+	dir := t.TempDir()
+	l := openLog(t, dir, LogOptions{})
+	store(t, l, entries(1, 5, 1, 20))
+	path := segmentPaths(t, dir)[0]
+	data := read(t, path)
+	data[frameSize(emptyRecord+20)-5] ^= 1
+	write(t, path, data)
+	if err := l.Scrub(func(int) error { return nil }); err != nil || l.Repair(4) == nil {
+		t.Fatalf("got %v, or a repair without a snapshot of entry 5", err)
+	}
+	store(t, l, entries(6, 7, 1, 20))
+	if err := errors.Join(l.Repair(6), l.Close()); err != nil {
+		t.Fatal(err)
+	}
+	restarted := openLog(t, dir, LogOptions{Committed: 7})
+	checkBounds(t, restarted, 6, 7)
 }
 
 func TestLogWithoutTheSnapshotsLastEntryMustBeKnownToContinueIt(t *testing.T) {

@@ -20,6 +20,9 @@ type engine interface {
 	// segmentAfter returns the first index of the segment after the one with an entry, or 0 if there is none.
 	segmentAfter(index uint64) uint64
 
+	// endSegment starts a new segment, unless the active one is empty. All records must have been synced.
+	endSegment() error
+
 	// forget drops leading segments that have no entry above limit, but keeps at least retain bytes of the whole
 	// segments that have no entry above target. It returns the dropped segments. remove deletes their files, and may
 	// run concurrently with other calls.

@@ -85,59 +85,47 @@ func (l *Log) AddDamage(d Damage) Damage {
 	return d
 }
 
-// Repair deletes the segments up to the last damaged one, even if other members need their entries. It fails until
-// every entry of those segments is covered.
-func (l *Log) Repair(c Covered) error {
+// Repair deletes the segments up to the last damaged one, even if other members need their entries. covered is the index
+// of a durable snapshot. Repair fails until that covers every entry of those segments.
+func (l *Log) Repair(covered uint64) error {
 	found := l.damage.Load()
 	if found == nil {
 		return nil
 	}
-	// The files of whole segments are removed first, because that does not block appends, whereas a reset does.
-	err := l.takeOff(func(Needed) ([]segment, error) { return l.forgetThrough(found.index, c) })
-	if err == nil && l.Oldest() <= found.index {
-		err = l.takeOff(func(Needed) ([]segment, error) { return nil, l.resetIfCovered(c) })
-	}
+	err := l.takeOff(func(Needed) ([]segment, error) { return l.forgetThrough(found.index, covered) })
 	if err == nil {
 		l.damage.CompareAndSwap(found, nil)
 	}
 	return err
 }
 
-// forgetThrough drops the covered segments up to the one with an entry, except for the active segment.
-func (l *Log) forgetThrough(index uint64, c Covered) ([]segment, error) {
+// forgetThrough drops the segments up to the one with an entry. If that is the active segment, it first ends it, so
+// that the next snapshot covers it.
+func (l *Log) forgetThrough(index, covered uint64) ([]segment, error) {
 	l.writing.Lock()
 	defer l.writing.Unlock()
-	if first, _ := l.engine.bounds(); l.failed != nil || index < first {
+	if first, last := l.engine.bounds(); l.failed != nil || index < first || index > last {
 		return nil, l.failed
 	}
-	through := c.index
-	if next := l.engine.segmentAfter(index); next > 0 {
-		through = min(through, next-1)
+	if l.engine.segmentAfter(index) == 0 {
+		if err := l.engine.endSegment(); err != nil {
+			return nil, l.fail(err)
+		}
 	}
-	forgotten, err := l.engine.forget(through, through, 0)
+	next := l.engine.segmentAfter(index)
+	if next-1 > covered {
+		return nil, errors.New("repair raft log: no snapshot covers all entries of the damaged segment yet")
+	}
+	forgotten, err := l.engine.forget(next-1, next-1, 0)
 	if err != nil {
 		return nil, l.fail(err)
 	}
-	first, _ := l.engine.bounds()
 	l.reading.Lock()
-	if l.first = max(l.first, first); l.first > l.last {
+	if l.first = max(l.first, next); l.first > l.last {
 		l.ring.clear()
 		l.first, l.last = 0, 0
 	}
 	l.reading.Unlock()
 	l.measure()
 	return forgotten, nil
-}
-
-func (l *Log) resetIfCovered(c Covered) error {
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	switch _, last := l.engine.bounds(); {
-	case l.failed != nil:
-		return l.failed
-	case last > c.index:
-		return errors.New("repair raft log: no snapshot covers all entries of the damaged segment yet")
-	default:
-		return l.reset(last + 1)
-	}
 }

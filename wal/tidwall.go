@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -218,6 +219,21 @@ func (t *tidwall) segmentAfter(index uint64) uint64 {
 		return t.segments[i].first
 	}
 	return 0
+}
+
+// endSegment creates the next segment while the library is closed, because that has no call for it.
+func (t *tidwall) endSegment() error {
+	if t.tail().size == 0 {
+		return nil
+	}
+	if err := t.close(); err != nil {
+		return fmt.Errorf("close engine to start a segment: %w", err)
+	}
+	t.roll()
+	if err := cmp.Or(createEmpty(t.files, filepath.Join(t.dir, t.tail().name)), t.files.syncDir(t.dir)); err != nil {
+		return fmt.Errorf("start segment %s: %w", t.tail().name, err)
+	}
+	return t.open()
 }
 
 // wholeSegments returns the number of leading segments with no entry above index, excluding the active segment.

@@ -82,7 +82,7 @@ type Integrity struct {
 	CheckIndexes   func()
 	Damage         func() wal.Damage
 	PrepareRepair  func(live iter.Seq2[uint64, uint64], fetch func(number uint64) ([]byte, error)) bool
-	DropDamagedLog func() error
+	DropDamagedLog func(covered uint64) error
 }
 
 // Open locks the data directory, reads or creates the node's identity, and opens the log and the snapshots.
@@ -241,7 +241,7 @@ func (s *Stores) openSnapshots(c Config, log *wal.Log) error {
 		CheckIndexes:   segments.CheckIndexes,
 		Damage:         func() wal.Damage { return log.AddDamage(snapshots.Damage()) },
 		PrepareRepair:  segments.PrepareRepair,
-		DropDamagedLog: func() error { return log.Repair(wal.ReadCovered(c.DataDir, s.Committed.Mark().Index)) },
+		DropDamagedLog: log.Repair,
 	}
 	s.Snapshots = pinnedSnapshots{snapshots, s.Retention, log}
 	if err := trimAtStart(log, snapshots); err != nil {
