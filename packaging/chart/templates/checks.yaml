@@ -17,7 +17,7 @@
 {{- if regexMatch (printf "^%s-[0-9]+=" (include "holdfast.name" .)) (.Values.standbyOf | default "") }}
 {{- fail "the pods of both sites would have the same names: choose another release name for the standby" }}
 {{- end }}
-{{- if and .Values.standbyOf .Values.declaredResources }}
+{{- if and .Values.standbyOf (or .Values.declaredResources (hasKey .Values.config "resources")) }}
 {{- fail "a standby would apply its own declaredResources to the live cluster at each start: set declaredResources=null until it has taken over" }}
 {{- end }}
 {{- if and .Values.failover (not (and .Values.standbyOf (eq (int .Values.replicas) 1))) }}

@@ -9,6 +9,7 @@ metadata:
     helm.sh/hook: post-upgrade
 spec:
   backoffLimit: 6
+  ttlSecondsAfterFinished: 86400 # its log has the time of the last write; its pod blocks deleting the volume claim
   template:
     metadata:
       labels:
