@@ -229,6 +229,10 @@ func (t *tidwall) endSegment() error {
 	if err := t.close(); err != nil {
 		return fmt.Errorf("close engine to start a segment: %w", err)
 	}
+	// Only the last segment may end with zeros, so their removal must be durable first.
+	if err := t.files.truncate(filepath.Join(t.dir, t.tail().name), t.tail().size); err != nil {
+		return fmt.Errorf("end segment %s: %w", t.tail().name, err)
+	}
 	t.roll()
 	if err := cmp.Or(createEmpty(t.files, filepath.Join(t.dir, t.tail().name)), t.files.syncDir(t.dir)); err != nil {
 		return fmt.Errorf("start segment %s: %w", t.tail().name, err)
