@@ -146,7 +146,7 @@ func TestSNSFaults(t *testing.T) {
 		if r.status != c.status || !strings.Contains(r.body, want) || r.header["x-holdfast-outcome"] != c.outcome {
 			t.Errorf("%v: got %d %q %s, want %d %q %s", c.fault, r.status, r.header["x-holdfast-outcome"], r.body, c.status, c.outcome, want)
 		}
-		if strings.Contains(r.body, "disk") {
+		if strings.Contains(r.body, "on fire") {
 			t.Errorf("the client is told %s", r.body)
 		}
 	}

@@ -68,7 +68,7 @@ func TestEveryFlagHasAnEnvironmentTwin(t *testing.T) {
 			if isMessageCommand(command) && len(flag.Envs) == 0 {
 				continue // see TestNewMessageFlagsHaveNoEnvironmentVariable
 			}
-			if slices.Contains([]string{"force", "prune", "dry-run", "exec", "once", "until-empty"}, flag.Name) {
+			if slices.Contains([]string{"force", "prune", "dry-run", "supersede", "exec", "once", "until-empty"}, flag.Name) {
 				if len(flag.Envs) > 0 {
 					t.Errorf("%s --%s: got twin %v, want none", command.Path(), flag.Name, flag.Envs)
 				}

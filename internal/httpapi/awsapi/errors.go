@@ -91,7 +91,7 @@ var conditions = [...]struct {
 	Timeout:             {"RequestTimeout", "RequestTimeout", 408, notApplied, "The server timed out waiting for the request."},
 	Throttled:           {"Throttling", "ThrottlingException", 400, notApplied, ""},
 	OverRate:            {"Throttling", "ThrottlingException", 400, notApplied, "Rate exceeded"},
-	Overloaded:          {"Throttling", "ThrottlingException", 400, notApplied, "The request was throttled because the cluster is overloaded or low on memory or disk space. Try again."},
+	Overloaded:          {"Throttling", "ThrottlingException", 400, notApplied, "Rate exceeded: the cluster is overloaded or low on memory or disk space."},
 	Unavailable:         {"ServiceUnavailable", "ServiceUnavailableException", 503, notApplied, "No leader is available, so the request was not applied. Try again."},
 	OutcomeUnknown:      {"ServiceUnavailable", "ServiceUnavailableException", 503, unknown, "The outcome of the request is unknown. It may or may not have been applied."},
 	Internal:            {"InternalError", "InternalFailure", 500, unknown, "The request failed because of an unknown error."},

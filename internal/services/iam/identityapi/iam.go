@@ -25,7 +25,7 @@ func IAM() *awsapi.Service {
 	s := newService("iam", iamapi.Version, iamapi.Namespace, actions)
 	s.Conditions = map[awsapi.Condition]awsapi.Error{awsapi.Overloaded: {
 		Code: "Throttling", Type: awsapi.GenericTypes + "ThrottlingException", Status: http.StatusBadRequest,
-		Message: "The request was throttled because the cluster is overloaded or low on memory or disk space. Try again. " +
+		Message: "Rate exceeded: the cluster is overloaded or low on memory or disk space. " +
 			"To lock a role out meanwhile, attach AWSDenyAll, or replace a policy with one that is no larger.",
 	}}
 	s.Code, s.Message = shapeOf, errorMessage
