@@ -120,14 +120,14 @@ func (n *Node) repair(ctx context.Context) error {
 	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		err = n.group.rewriteSnapshot()
 	}
-	if err != nil || !damage.Log {
+	if !damage.Log {
 		return err
 	}
-	snapshot, err := raftguard.NewestSnapshot(n.stores.Snapshots)
-	if err != nil {
-		return err
+	snapshot, logErr := raftguard.NewestSnapshot(n.stores.Snapshots) // even without a new one, since the last may cover the damage
+	if logErr == nil {
+		logErr = n.stores.Integrity.DropDamagedLog(snapshot.Index)
 	}
-	return n.stores.Integrity.DropDamagedLog(snapshot.Index)
+	return errors.Join(err, logErr)
 }
 
 // prepareRepair fetches the bodies that are damaged here, and reports whether the next snapshot will reduce the damage to segments.

@@ -221,17 +221,14 @@ func (t *tidwall) segmentAfter(index uint64) uint64 {
 	return 0
 }
 
-// endSegment creates the next segment while the library is closed, because that has no call for it.
+// endSegment creates the next segment while the library is closed, because that has no call for it. Closing
+// durably removes the zero-fill, which only the last segment may have.
 func (t *tidwall) endSegment() error {
 	if t.tail().size == 0 {
 		return nil
 	}
 	if err := t.close(); err != nil {
 		return fmt.Errorf("close engine to start a segment: %w", err)
-	}
-	// Only the last segment may end with zeros, so their removal must be durable first.
-	if err := t.files.truncate(filepath.Join(t.dir, t.tail().name), t.tail().size); err != nil {
-		return fmt.Errorf("end segment %s: %w", t.tail().name, err)
 	}
 	t.roll()
 	if err := cmp.Or(createEmpty(t.files, filepath.Join(t.dir, t.tail().name)), t.files.syncDir(t.dir)); err != nil {
