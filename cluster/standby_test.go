@@ -192,7 +192,7 @@ func TestNameOfAnAbandonedStandbyCanBeAddedAsAVoter(t *testing.T) {
 }
 
 func TestStandbyCannotBeMoved(t *testing.T) {
-	inCluster(t, func(t *testing.T, c *nodes) {
+	inCluster(t, func(_ *testing.T, c *nodes) {
 		s := c.addStandby()
 		c.stop(s)
 		c.relocate(s, "elsewhere:1")
