@@ -313,7 +313,7 @@ func TestUnfitLeaderStaysWithoutASuccessor(t *testing.T) {
 func (c *nodes) stallSnapshot(i int) {
 	synctest.Wait()
 	g := c.list[i].group
-	g.admission.pending = func() int64 { return maxPendingBodies }
+	setUnsaved(c.list[i], maxPendingBodies)
 	g.guarded.snapshotTimer.begin(g.elapsed())
 }
 
@@ -364,7 +364,7 @@ func TestLeaderWhoseSnapshotBlocksSendsStepsDown(t *testing.T) {
 				faulty.Store(int64(leader + 1))
 				createQueue(t, c.list[leader])
 				letNewsSpread()
-				c.list[leader].group.admission.pending = func() int64 { return maxPendingBodies }
+				setUnsaved(c.list[leader], maxPendingBodies)
 				c.expectSend(c.follower(), 30*time.Second)
 				faulty.Store(0)
 				time.Sleep(duration)
