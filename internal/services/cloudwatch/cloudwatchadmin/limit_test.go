@@ -29,7 +29,7 @@ func TestFindingNamesTheAccountThatHasReachedALimit(t *testing.T) {
 		if f := n.ExpectFindings("custom-metric-limit account " + n.Account)[0]; !strings.Contains(f.Text, "custom metrics") {
 			t.Errorf("got %q", f.Text)
 		}
-		time.Sleep(time.Minute)
+		time.Sleep(time.Minute + time.Second) // the series expire in cluster time, which can differ from this clock by milliseconds
 		n.ExpectFindings()
 	})
 }
